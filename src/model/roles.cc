@@ -27,6 +27,7 @@ constexpr std::string_view kKeyActorPrefix = "key:";
 }  // namespace
 
 std::string_view to_string(Role role) noexcept {
+  if (role == Role::key_admin) role = Role::admin;
   for (const auto& [known, name] : kRoles) {
     if (known == role) return name;
   }
@@ -98,6 +99,11 @@ bool role_allows(Role role, Permission permission) noexcept {
       return permission == Permission::manage_keys;
     case Role::auditor:
       return permission == Permission::inspect || permission == Permission::read_audit;
+    case Role::key_admin:
+      return permission == Permission::read || permission == Permission::inspect ||
+             permission == Permission::read_audit || permission == Permission::manage_applications ||
+             permission == Permission::manage_environments || permission == Permission::manage_users ||
+             permission == Permission::manage_keys;
   }
   return false;
 }
@@ -141,7 +147,7 @@ bool is_expiring_soon(Timestamp created_at, std::optional<Timestamp> expires_at,
 std::vector<Permission> permissions_to_create_access_key(Role role, bool can_read_secrets) {
   std::vector<Permission> needed{Permission::manage_keys};
   for (const Permission permission : kAllPermissions) {
-    if (role_allows(role, permission)) needed.push_back(permission);
+    if (is_installation_key_role(role) || role_allows(role, permission)) needed.push_back(permission);
   }
   if (can_read_secrets) needed.push_back(Permission::reveal);
   return needed;

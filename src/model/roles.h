@@ -17,7 +17,20 @@
 namespace cc {
 
 // Clients use `unknown` for a role introduced by a newer server. It allows nothing, and parse_role() never returns it.
-enum class Role { admin, developer, publisher, operator_, viewer, emergency, secrets, keys, auditor, unknown };
+// Neither does it return `key_admin`, which is what the role admin amounts to for an access key, and has its name.
+enum class Role {
+  admin,
+  developer,
+  publisher,
+  operator_,
+  viewer,
+  emergency,
+  secrets,
+  keys,
+  auditor,
+  key_admin,
+  unknown
+};
 std::string_view to_string(Role role) noexcept;  // Returns "operator" for Role::operator_.
 Result<Role> parse_role(std::string_view text);
 
@@ -35,7 +48,7 @@ enum class Permission {
   read_audit,
   operate,    // Manage nodes, backups and maintenance.
   emergency,  // Bypass approvals and freeze windows.
-  inspect,    // View users, teams, access keys, rules, access reports, and changes without their contents.
+  inspect,    // View all that administrators set up, access reports, and changes without their contents.
 };
 std::string_view to_string(Permission permission) noexcept;
 inline constexpr std::array kAllPermissions{
@@ -52,6 +65,7 @@ inline constexpr std::array kAllPermissions{
 //   publisher  read, read_draft, edit_draft, publish, remove
 //   operator   operate, read_audit (sees status, but no configs)
 //   auditor    inspect, read_audit
+//   key_admin  read, inspect, read_audit, and the four permissions to manage
 //
 // The other roles are add-ons with one permission each: emergency, secrets (reveal) and keys (manage_keys).
 bool role_allows(Role role, Permission permission) noexcept;
@@ -119,7 +133,7 @@ struct AccessKey {
   std::vector<std::string> allowed_ips;   // CIDR ranges or single addresses. Empty allows any.
   std::optional<Timestamp> expires_at;
   bool revoked = false;
-  std::string created_by;
+  std::string created_by;  // A user. For a key that an access key has created, that one's creator.
   Timestamp created_at{};
   Revision revision = 0;
   Role role = Role::viewer;
@@ -135,6 +149,11 @@ struct AccessKey {
   // Returns true if the access key works only while its creator would still be allowed to create it.
   bool requires_creator_permissions() const { return delegated || role != Role::viewer; }
 };
+
+// Returns true for admin and auditor. An access key with such a role has no scope, and takes a global administrator.
+constexpr bool is_installation_key_role(Role role) noexcept {
+  return role == Role::admin || role == Role::auditor;
+}
 
 // Returns how history, audit records and messages refer to an access key: "key:ck_5c0e" or "key:shop-ci:ck_5c0e".
 std::string format_access_key_actor(std::string_view id, std::string_view name);

@@ -5,6 +5,13 @@
 
 namespace cc {
 
+Environment to_environment_rules(const TeamRules& rules) {
+  return {.approvals = rules.approvals,
+          .freezes = rules.freezes,
+          .steps = rules.steps,
+          .allow_quick_rollback = rules.quick_rollback};
+}
+
 Grant team_admin_grant(const std::string& team_name) {
   return {.role = Role::admin, .scope = {.environment = {}, .application = {}, .team = team_name}};
 }

@@ -30,8 +30,14 @@ struct TeamRules {
   std::uint32_t approvals = 0;
   std::vector<FreezeWindow> freezes{};
   std::optional<Steps> steps{};
+  // Publishers may undo the latest change of an application without approvals and in freeze times. This is the one rule
+  // that relaxes the environment's, so it needs Environment::allow_quick_rollback.
+  bool quick_rollback = false;
   bool operator==(const TeamRules&) const = default;
 };
+
+// Returns the rules as those of an environment without a name, in order to merge or compare them.
+Environment to_environment_rules(const TeamRules& rules);
 
 // A team does not list its applications. They refer to it through Application::team.
 struct Team {

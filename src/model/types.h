@@ -167,7 +167,9 @@ struct Environment {
   std::optional<Steps> steps{};  // If set, changes to published configs roll out in these steps.
   // Applications whose writes through other products' protocols skip `steps` and take effect immediately.
   std::vector<std::string> exempt_applications{};
-  bool anonymous_read = false;  // Every application, also a future one, can be read without a credential.
+  bool anonymous_read = false;              // Every application, also a future one, can be read without a credential.
+  bool declared_applications_only = false;  // Refuses configs of an application that is missing or `undeclared`.
+  bool allow_quick_rollback = false;        // TeamRules::quick_rollback takes effect here.
   bool operator==(const Environment&) const = default;
 };
 struct StepsUpdate {
@@ -187,6 +189,8 @@ struct EnvironmentUpdate {
   std::optional<StepsUpdate> steps{};
   std::optional<std::vector<std::string>> exempt_applications{};  // Replaces the whole list.
   std::optional<bool> anonymous_read{};
+  std::optional<bool> declared_applications_only{};
+  std::optional<bool> allow_quick_rollback{};
 };
 // Maps a config name, in any cluster, to the team that owns the config.
 using TeamByConfigName = std::map<std::string, std::string>;
@@ -202,6 +206,7 @@ struct Application {
   std::vector<std::string> anonymous_read_environments{};
   // The sorted environments in which its access keys reveal the shared application's secrets, whoever created them.
   std::vector<std::string> shared_secret_environments{};
+  bool undeclared = false;  // It exists only because something named it, such as a config. Nobody has added or set it.
   // When a config that the caller may read last changed. Computed for listings, and not stored.
   std::optional<Timestamp> last_changed_at{};
   bool operator==(const Application&) const = default;

@@ -27,6 +27,9 @@ std::vector<std::string> find_weakened_rules(const Environment& before, const En
   if (after.approvals < before.approvals) rules.emplace_back("approvals");
   if (std::ranges::any_of(before.freezes, is_lifted)) rules.emplace_back("freezes");
   if (std::ranges::any_of(before.refuse_warnings, is_accepted)) rules.emplace_back("refuse_warnings");
+  if (before.declared_applications_only && !after.declared_applications_only)
+    rules.emplace_back("declared_applications_only");
+  if (after.allow_quick_rollback && !before.allow_quick_rollback) rules.emplace_back("quick_rollback");
   if (!before.steps) return rules;
   const auto is_new = [&](const std::string& application) {
     return std::ranges::find(before.exempt_applications, application) == before.exempt_applications.end();

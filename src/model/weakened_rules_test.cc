@@ -41,5 +41,12 @@ TEST(WeakenedRules, IgnoreReasonsAndFreezeTimesThatAreOver) {
   EXPECT_THAT(find_weakened_rules(frozen, {}, end), IsEmpty());
 }
 
+TEST(WeakenedRules, IncludeAnyApplicationAndQuickRollbacks) {
+  const Environment strict{.declared_applications_only = true}, lax{.allow_quick_rollback = true};
+  EXPECT_THAT(find_weakened_rules(strict, lax, kRulesChangedAt),
+              ElementsAre("declared_applications_only", "quick_rollback"));
+  EXPECT_THAT(find_weakened_rules(lax, strict, kRulesChangedAt), IsEmpty());
+}
+
 }  // namespace
 }  // namespace cc

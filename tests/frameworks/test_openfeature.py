@@ -111,7 +111,7 @@ def test_page(center, start, flagd, python, npm, tmp_path):
 
     run("state=DISABLED")
     change_to(others + canaries, FOR_NO_USER)
-    run("config-center rollback")
+    run("config-center rollback prod/shop/flags.json")
     change_to(others + canaries, FOR_GOLD)
 
     published = center.read("prod/shop/default/flags.json")
@@ -119,6 +119,10 @@ def test_page(center, start, flagd, python, npm, tmp_path):
     assert center.read("prod/shop/default/flags.json") == published
     run("change approve", user=log_in(center.node, *center.user("publisher")), in_terminal=True)
     change_to(others + canaries, FOR_ALL)
+
+    run("--allow-quick-rollback")
+    run("The new checkout fails", user=log_in(center.node, *center.user("publisher")))
+    change_to(others + canaries, FOR_GOLD)
 
     assert f"    {run('config-center lint', expect=1)}" in PAGE
 

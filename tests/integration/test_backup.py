@@ -318,10 +318,12 @@ def test_keeps_the_present_rules_and_secret_configs(cli, node, tmp_path, compare
         "production": True,
         "freezes": [{"weekly": "Fri 16:00-Mon 08:00", "zone": "Asia/Shanghai"}],
         "steps": {"percents": [10, 100], "interval": "1h"},
+        "declared_applications_only": True,
+        "allow_quick_rollback": True,
     }
     admin.put("/v1/environments/staging", rules, expect=200)
     staging = admin.get("/v1/environments/staging").json()
-    admin.put("/v1/teams/sales/rules/dev", {"approvals": 1}, expect=200)
+    admin.put("/v1/teams/sales/rules/dev", {"approvals": 1, "quick_rollback": True}, expect=200)
     admin.put("/v1/applications/mail", {"team": "sales"}, expect=201)
     admin.post("/v1/encryption/rotate", expect=200)
     node.stop()
@@ -338,6 +340,8 @@ def test_keeps_the_present_rules_and_secret_configs(cli, node, tmp_path, compare
     restored = admin.get("/v1/environments/staging").json()
     assert [restored[rule] for rule in rules] == [staging[rule] for rule in rules]
     admin.publish("dev/mail/default/a.yaml", b"a: 1\n", expect=403)
+    assert admin.get("/v1/teams/sales").json()["rules"][0]["quick_rollback"]
+    assert admin.get("/v1/applications/shop").json()["undeclared"]
     for content, status in ((b"a: 1\n", 400), (b"b: 1\n", 201)):
         admin.publish("dev/shop/default/app.yaml", content, expect=status)
 

@@ -21,6 +21,8 @@ KINDS = (
     "admin elsewhere",
     "key",
     "key elsewhere",
+    "auditor key",
+    "admin key",
     "admin",
 )
 # Lists require permission for a part of them, and contain only that part.
@@ -179,8 +181,29 @@ for path in (
     "/v1/changes",
     "/v1/changes/{number}",
     "/v1/audit",
+    "/v1/environment-keys",
+    "/v1/mappings",
+    "/v1/schemas",
+    "/v1/schemas/{env}/{app}/{cluster}/{name}",
+    "/v1/notifications/subscriptions",
+    SUBSCRIPTION,
 ):
     PERMISSIONS["GET", path] = PERMISSIONS["GET", path] | {"auditor"}
+
+# An admin key reads like a viewer and an auditor, and administers all but these. The sample key has a secret.
+ONLY_FOR_PEOPLE = {
+    ("PUT", "/v1/users/{name}"),
+    ("DELETE", "/v1/users/{name}"),
+    ("PUT", "/v1/users/{name}/password"),
+    ("POST", "/v1/users/{name}/unlock"),
+    ("POST", "/v1/keys"),
+    ("POST", "/v1/environments/{env}"),  # It publishes the copies.
+}
+for operation, kinds in PERMISSIONS.items():
+    if "auditor" in kinds:
+        PERMISSIONS[operation] = PERMISSIONS[operation] | {"auditor key"}
+    if kinds & {"viewer", "auditor"} or (kinds == ADMINS and operation not in ONLY_FOR_PEOPLE):
+        PERMISSIONS[operation] = PERMISSIONS[operation] | {"admin key"}
 
 # With the permission only for another application, the object seems not to exist.
 HIDING_OPERATIONS = ("/v1/changes/{number}", "/v1/revisions/{revision}/rollback", SUBSCRIPTION)
@@ -201,7 +224,13 @@ def log_in_as(node, admin):
     """Returns a new client for a kind of caller."""
     admin.put("/v1/applications/elsewhere", {}, expect=201)
     key = admin.post("/v1/keys", {"application": "elsewhere"}, expect=201).json()["key"]
+    global_keys = {
+        role: admin.post("/v1/keys", {"role": role, "expires_at": "2099-01-01T00:00:00Z"}, expect=201).json()["key"]
+        for role in ("admin", "auditor")
+    }
     return {
+        "auditor key": lambda: Client(node, token=global_keys["auditor"]),
+        "admin key": lambda: Client(node, token=global_keys["admin"]),
         "nobody": lambda: Client(node),
         "forged": lambda: Client(node, token=admin.token[:-8] + "AAAAAAAA"),
         "stranger": user(node, admin, "stranger", None),

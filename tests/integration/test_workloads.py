@@ -177,10 +177,29 @@ def test_rejects_rules_that_reach_too_far(admin, make_user, app):
         ({"ref": "refs/heads/main", "aud": "config-center"}, {}, "workload_rule_without_owner"),
         ({"repository": "acme*"}, {}, "workload_rule_pattern_invalid"),
         ({"repository": "acme/shop"}, {"issuer": "github"}, "unknown_workload_issuer"),
-        ({"repository": "acme/shop"}, {"role": "admin"}, "access_key_role_admin"),
+        ({"repository": "acme/shop"}, {"role": "admin"}, "access_key_role_takes_no_scope"),
     ]:
         assert create_key(admin, app, claims, expect=400, **extra)["error"]["reason"] == reason
     create_key(make_user("admin", application="other"), app, {"sub": app}, expect=403)
+
+
+def test_an_admin_key_creates_workload_keys_for_its_creator(node, admin, make_user, issuer, app, address):
+    boss, rule = make_user("admin"), {"issuer": "ci", "claims": {"sub": [f"{app}-access"]}}
+    own = boss.post("/v1/keys", {"role": "admin", "workload": rule}, expect=201).json()
+    job, web, deploy = (Client(node, issuer.token(sub=f"{app}-{name}")) for name in ("access", "web", "deploy"))
+    admin.publish(address, "password: hunter2\n", secret="true")
+    for role in ("admin", "auditor"):
+        assert has_reason(job.post("/v1/keys", {"role": role, "workload": rule}), "installation_key_needs_person")
+    reader = create_key(job, app, {"sub": [f"{app}-web", f"{app}-access"]}, environment="dev")
+    assert reader["created_by"] == boss.name and "delegated" not in reader
+    assert web.read(address).body == b"password: hunter2\n"
+    assert b"hunter2" not in job.get(config_path(address)).body, "it cannot give itself secrets"
+    create_key(job, app, {"sub": f"{app}-deploy"}, environment="dev", role="publisher")
+
+    admin.delete(f"/v1/keys/{own['id']}", expect=200)
+    deploy.publish(address + ".txt", "after the rotation of the admin key")
+    admin.send("DELETE", f"/v1/users/{boss.name}/grants", {"role": "admin"}, expect=200)
+    deploy.publish(address + ".txt", "after its creator has lost the role", expect=401)
 
 
 def test_a_rule_of_a_creator_who_has_left_is_listed_for_replacement(admin, make_user, app):

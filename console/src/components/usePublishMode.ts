@@ -15,6 +15,8 @@ const messages = defineMessages("ways", {
     no_publishing: "You do not have permission to publish in {{env}}. Other users can review and publish your change.",
     emergency_help:
       "This bypasses approvals and freeze times. Your reason is recorded in the history and the audit log.",
+    quick_rollback:
+      "Your team's rule lets you roll back the latest change at once, without approvals and in freeze times.",
     open_request: "Request a review",
     review_first: "Request a review first",
     publish_directly: "Publish without a review",
@@ -25,6 +27,7 @@ const messages = defineMessages("ways", {
     frozen: "{{env}} 环境处于封网时间，{{time}} 之前不接受变更。{{reason}}",
     no_publishing: "您没有 {{env}} 环境的发布权限，可以请其他人评审并发布您的修改。",
     emergency_help: "紧急发布会跳过审批和封网时间，原因会显示在发布历史和审计日志中。",
+    quick_rollback: "团队的规则允许立即回滚最近一次变更，无需审批，也不受封网时间限制。",
     open_request: "提交评审",
     review_first: "先请他人评审",
     publish_directly: "不经评审直接发布",
@@ -35,14 +38,19 @@ const messages = defineMessages("ways", {
 export type PublishMode = "publish" | "request" | "emergency";
 
 // Tracks how a change will be published. The default follows the user's permissions and the rules for `addresses`;
-// `alternatives` lists the other available modes.
-export function usePublishMode(addresses: readonly ConfigAddress[], canPublish: boolean, canEdit: boolean) {
+// `alternatives` lists the other available modes. No rule holds up what the server has previewed as a quick rollback.
+export function usePublishMode(
+  addresses: readonly ConfigAddress[],
+  canPublish: boolean,
+  canEdit: boolean,
+  isQuickRollback = false,
+) {
   const t = useMessages(messages);
   const can = useCan();
   const getRules = usePublishRules();
   const configNamesInEnvironment = (env: string) =>
     addresses.filter((address) => address.env === env).map(qualifiedConfigName);
-  const rules = [...new Set(addresses.map(({ env }) => env))].map((env) => ({
+  const rules = [...new Set(isQuickRollback ? [] : addresses.map(({ env }) => env))].map((env) => ({
     env,
     ...getRules(env, ...configNamesInEnvironment(env)),
   }));
@@ -63,6 +71,7 @@ export function usePublishMode(addresses: readonly ConfigAddress[], canPublish: 
       approvals > 0 && t("needs_approvals", { env, count: approvals }),
       frozenUntil && t("frozen", { env, time: formatDateTime(new Date(frozenUntil)), reason: freezeReason }),
     ]),
+    isQuickRollback && t("quick_rollback"),
     mode === "emergency" && t("emergency_help"),
   ].filter(Boolean);
   const alternatives = (

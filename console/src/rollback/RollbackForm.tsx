@@ -65,7 +65,7 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
   // Stopping a change needs no approval.
   const released =
     configs.some((config) => config.left_release !== config.right_release) || !canPublish ? addresses : [];
-  const { mode, setMode, notes, alternatives } = usePublishMode(released, canPublish, canEdit);
+  const { mode, setMode, notes, alternatives } = usePublishMode(released, canPublish, canEdit, preview?.quick);
   const [input, setInput] = useState<string>();
   const line = input ?? (mode === "request" ? title : "");
 

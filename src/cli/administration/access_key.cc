@@ -13,6 +13,7 @@
 #include "cli/option_validators.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
+#include "cli/team_filter.h"
 #include "contract/identity/access_keys.h"
 
 namespace cc::cli {
@@ -86,7 +87,7 @@ std::vector<std::string> access_key_row(const contract::AccessKeyResponse& info,
 }
 
 Result<> list_access_keys(Session& session, const AccessKeyOptions& options) {
-  TRY(const auto all_keys, session.list_all(contract::kListAccessKeys, {}, options.page));
+  TRY(const auto all_keys, list_for_team(session, contract::kListAccessKeys, {}, options.page));
   api_client::ParsedResponse<std::vector<contract::AccessKeyResponse>> keys{{}, boost::json::array()};
   for (std::size_t i = 0; i < all_keys.size(); ++i) {
     if (options.only_needing_rotation && all_keys[i].replace_reason.empty()) continue;
@@ -120,14 +121,15 @@ Result<> create_access_key(Session& session, const AccessKeyOptions& options) {
   if (all_applications && options.role.empty())
     return usage_error(tr(
         "specify the applications that the access key can read, or for all of them: --environment ENV --role viewer"));
-  if (all_applications && request.environment.empty())
-    return usage_error(tr("specify the scope of the role: --environment ENV, an application, or both"));
-  if (request.environment.empty() && !options.all_environments)
-    return usage_error(tr("specify the environment of the access key: --environment ENV, or --all-environments"));
-  if (options.no_secrets) request.can_read_secrets = false;
   if (!options.role.empty()) {
     TRY(request.role, parse_role(options.role));
   }
+  const bool needs_scope = !is_installation_key_role(request.role.value_or(Role::viewer));
+  if (needs_scope && all_applications && request.environment.empty())
+    return usage_error(tr("specify the scope of the role: --environment ENV, an application, or both"));
+  if (needs_scope && request.environment.empty() && !options.all_environments)
+    return usage_error(tr("specify the environment of the access key: --environment ENV, or --all-environments"));
+  if (options.no_secrets) request.can_read_secrets = false;
   if (!options.expires.empty()) {
     TRY(request.expires_at, parse_expiry(options.expires));
   }
@@ -153,6 +155,7 @@ Result<> create_access_key(Session& session, const AccessKeyOptions& options) {
         tr("this access key works only while you have its permissions and the keys role; those that "
            "administrators create for applications do not depend on a user"));
   }
+  if (!needs_scope) session.add_notice(tr("this access key works only while you are a global administrator"));
   if (created.key.role == Role::viewer && !created.key.can_read_secrets && !options.no_secrets)
     session.add_notice(
         tr("this access key cannot read secret configs or encrypted values, because you cannot (that requires "
@@ -214,6 +217,7 @@ void add_access_key_command(CLI::App& root, Session& session) {
       {"config-center key add shop --environment prod", "config-center key list", "config-center key delete ck_..."}));
 
   CLI::App* command = add_command(*group, "list", "List access keys, without their secrets");
+  add_team_option(*command, options->page.team);
   add_pagination_options(*command, options->page);
   command->add_flag("--replace", options->only_needing_rotation,
                     "Only those that expire soon, or whose creator has left");
@@ -230,9 +234,12 @@ void add_access_key_command(CLI::App& root, Session& session) {
       ->add_option("--team", options->request.team, "Instead of applications: those that this team has, now or later")
       ->excludes("application")
       ->type_name("TEAM");
-  command->add_option("--role", options->role, "Role of the access key, for pipelines. Default: read and watch only")
+  command
+      ->add_option("--role", options->role,
+                   "Role of the access key, for pipelines. admin manages access and auditor reads it, both everywhere. "
+                   "Default: read and watch only")
       ->type_name("ROLE")
-      ->check(one_of({"viewer", "developer", "publisher", "operator"}));
+      ->check(one_of({"viewer", "developer", "publisher", "operator", "auditor", "admin"}));
   command->add_option("--environment", options->request.environment, "Only in this environment")->type_name("ENV");
   command->add_flag("--all-environments", options->all_environments, "In all environments, including production")
       ->excludes("--environment");
@@ -267,6 +274,7 @@ void add_access_key_command(CLI::App& root, Session& session) {
        "config-center key add shop --all-environments --address 10.0.0.0/8 --address 192.168.1.7",
        "config-center key add shop --environment prod --role publisher --name shop-ci    for a pipeline",
        "config-center key add --team retail --environment prod --role publisher --name retail-ci",
+       "config-center key add --role admin --name access-ci --expires 30d",
        "config-center key add shop --environment prod --issuer kubernetes --claim "
        "sub=system:serviceaccount:shop:web"}));
   set_handler(*command, session, [&session, options] { return create_access_key(session, *options); });

@@ -22,6 +22,7 @@ namespace {
 struct EnvOptions {
   EnvironmentUpdate change;  // with the options that need no conversion
   bool production = false, no_production = false, anonymous_read = false, no_anonymous_read = false;
+  bool declared_only = false, no_declared_only = false, quick_rollback = false, no_quick_rollback = false;
   std::vector<std::string> refuse_warnings, exempt, no_exempt;
   std::string copy_from;
   ChangeRuleOptions rules;
@@ -32,6 +33,8 @@ Result<contract::PutEnvironmentRequest> build_environment_change(const EnvOption
   if (change.color == "none") change.color = "";
   if (options.production || options.no_production) change.production = options.production;
   if (options.anonymous_read || options.no_anonymous_read) change.anonymous_read = options.anonymous_read;
+  if (options.declared_only || options.no_declared_only) change.declared_applications_only = options.declared_only;
+  if (options.quick_rollback || options.no_quick_rollback) change.allow_quick_rollback = options.quick_rollback;
   if (!options.refuse_warnings.empty()) change.refuse_warnings = options.refuse_warnings;
   if (options.refuse_warnings == std::vector<std::string>{"none"}) change.refuse_warnings.emplace();
   std::vector<std::string> exempt = options.exempt;
@@ -123,7 +126,7 @@ Result<> set_environment(Session& session, const EnvOptions& options) {
   if (contract::to_json(change).as_object().empty()) {
     return usage_error(
         tr("no changes: specify --description, --order, --color, --production, --refuse-warnings, --approvals, "
-           "--freeze, --steps, --exempt or --anonymous-read"));
+           "--freeze, --steps, --exempt, --anonymous-read, --declared-applications-only or --allow-quick-rollback"));
   }
   TRY(const auto before, session.call(contract::kReadEnvironment, {name}));
   TRYV(check_steps_are_named(change.edits.steps, before.steps.has_value()));
@@ -157,6 +160,10 @@ void add_environment_options(CLI::App& command, EnvOptions& options) {
       ->delimiter(',');
   command.add_flag("--anonymous-read", options.anonymous_read,
                    "Let anyone read the configs of all its applications, except secret ones");
+  command.add_flag("--declared-applications-only", options.declared_only,
+                   "Refuse configs of applications that nobody has declared, so that a typo creates nothing");
+  command.add_flag("--allow-quick-rollback", options.quick_rollback,
+                   "Let teams choose to roll back the latest change without approvals, even in freeze times");
   add_change_rule_options(command, options.rules);
   command
       .add_option("--exempt", options.exempt,
@@ -203,6 +210,10 @@ void add_env_command(CLI::App& root, Session& session) {
   command->add_flag("--no-production", options->no_production, "Do not mark as production")->excludes("--production");
   command->add_flag("--no-anonymous-read", options->no_anonymous_read, "Require a credential again")
       ->excludes("--anonymous-read");
+  command->add_flag("--no-declared-applications-only", options->no_declared_only, "Accept configs of any application")
+      ->excludes("--declared-applications-only");
+  command->add_flag("--no-allow-quick-rollback", options->no_quick_rollback, "Apply all rules to rollbacks again")
+      ->excludes("--allow-quick-rollback");
   command->add_option("--no-exempt", options->no_exempt, "Remove the exemption of this application; may be repeated")
       ->type_name("APP")
       ->allow_extra_args(false);

@@ -83,11 +83,14 @@ Result<> confirm_if_rules_weakened(Session& session, const Environment& before,
                                    const contract::PutEnvironmentRequest& request) {
   const EnvironmentUpdate& update = request.values;
   TRY(const std::optional<Steps> steps, predict_steps(request.edits.steps, before.steps));
-  const Environment after{.refuse_warnings = update.refuse_warnings.value_or(before.refuse_warnings),
-                          .approvals = static_cast<std::uint32_t>(update.approvals.value_or(before.approvals)),
-                          .freezes = update.freezes.value_or(before.freezes),
-                          .steps = steps,
-                          .exempt_applications = request.added_exemptions};
+  const Environment after{
+      .refuse_warnings = update.refuse_warnings.value_or(before.refuse_warnings),
+      .approvals = static_cast<std::uint32_t>(update.approvals.value_or(before.approvals)),
+      .freezes = update.freezes.value_or(before.freezes),
+      .steps = steps,
+      .exempt_applications = request.added_exemptions,
+      .declared_applications_only = update.declared_applications_only.value_or(before.declared_applications_only),
+      .allow_quick_rollback = update.allow_quick_rollback.value_or(before.allow_quick_rollback)};
   const std::vector<std::string> rules =
       find_weakened_rules(without_guard_addresses(before), without_guard_addresses(after), SystemClock().wall_time());
   if (rules.empty() || !is_stdin_tty()) return {};

@@ -27,7 +27,7 @@ struct TeamOptions {
   std::optional<std::string> description;
   std::vector<std::string> users, groups, environments;
   AccessScope scope;
-  bool admin = false, no_admin = false, all_applications = false;
+  bool admin = false, no_admin = false, all_applications = false, quick_rollback = false, no_quick_rollback = false;
   ChangeRuleOptions rules;
   ListOptions page;
 };
@@ -55,8 +55,10 @@ Result<> list_teams(Session& session, const TeamOptions& options) {
 
 Result<> create_team(Session& session, const TeamOptions& options) {
   const std::string& name = options.name;
-  TRY(const auto existing, session.call_ignoring_not_found(contract::kReadTeam, {name}));
-  if (existing) return fail(Code::already_exists, tr("the team \"{}\" already exists", name));
+  const auto existing = session.call_ignoring_not_found(contract::kReadTeam, {name});
+  // Whoever may not see the team cannot add it either, and that denial says who can.
+  if (!existing && existing.error().code != Code::permission_denied) return fail(existing.error());
+  if (existing && *existing) return fail(Code::already_exists, tr("the team \"{}\" already exists", name));
   return session.call_and_print(
       contract::kPutTeam, {.team = {name}, .description = options.description}, tr("would add the team \"{}\"", name),
       tr("added the team {0}\nto add a team administrator: config-center team member add {0} USER --admin\n", name));
@@ -138,23 +140,32 @@ Result<> change_team_grants(Session& session, const TeamOptions& options, bool r
 }
 
 Result<> set_team_rules(Session& session, const TeamOptions& options) {
-  TRY(const auto rules, apply_change_rule_options({.values = {.name = options.environment}}, options.rules));
+  TRY(auto rules, apply_change_rule_options({.values = {.name = options.environment}}, options.rules));
+  if (options.quick_rollback || options.no_quick_rollback) rules.values.allow_quick_rollback = options.quick_rollback;
   if (contract::to_json(rules).as_object().empty())
-    return usage_error(tr("no changes: specify --approvals, --freeze, --no-freezes or --steps"));
+    return usage_error(tr("no changes: specify --approvals, --freeze, --no-freezes, --steps or --quick-rollback"));
   TRY(const auto team, session.call(contract::kReadTeam, {options.name}));
   const auto before = std::ranges::find(team.rules, options.environment, &TeamRules::environment);
   TRYV(check_steps_are_named(rules.edits.steps, before != team.rules.end() && before->steps));
-  if (before != team.rules.end()) {
-    const Environment previous{
-        .name = options.name, .approvals = before->approvals, .freezes = before->freezes, .steps = before->steps};
-    TRYV(confirm_if_rules_weakened(session, previous, rules));
+  Environment previous = before != team.rules.end() ? to_environment_rules(*before) : Environment{};
+  previous.name = options.name;
+  TRYV(confirm_if_rules_weakened(session, previous, rules));
+  if (options.quick_rollback) {
+    const auto environment = session.call(contract::kReadEnvironment, {options.environment});
+    if (environment && !environment->allow_quick_rollback) {
+      session.add_notice(
+          tr("quick rollbacks take effect once an administrator of {0} allows them: config-center env set {0} "
+             "--allow-quick-rollback",
+             options.environment));
+    }
   }
   const contract::PutTeamRulesRequest change{.team = {options.name},
                                              .environment = options.environment,
                                              .approvals = rules.values.approvals,
                                              .freezes = rules.values.freezes,
                                              .added_freezes = rules.values.added_freezes,
-                                             .edits = rules.edits};
+                                             .edits = rules.edits,
+                                             .quick_rollback = rules.values.allow_quick_rollback};
   return session.call_and_print(contract::kPutTeamRules, change,
                                 tr("would change the rules of the team {} in {}", options.name, options.environment),
                                 tr("changed the rules of the team {} in {}\n", options.name, options.environment));
@@ -263,12 +274,16 @@ void add_team_command(CLI::App& root, Session& session) {
   command = add_named_command("rules", "Set stricter rules for a team's applications than the environment has");
   command->add_option("environment", options->environment, "Environment name")->required()->type_name("ENV");
   add_change_rule_options(*command, options->rules);
+  command->add_flag("--quick-rollback", options->quick_rollback,
+                    "Let publishers roll back an application's latest change at once, if the environment allows that");
+  command->add_flag("--no-quick-rollback", options->no_quick_rollback, "Apply all rules to rollbacks again")
+      ->excludes("--quick-rollback");
   add_no_freezes_flag(*command, options->rules);
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);
-  command->footer(
-      format_examples({"config-center team rules sales prod --approvals 2",
-                       "config-center team rules sales prod --freeze 'Fri 16:00-Mon 08:00 Europe/Berlin'"}));
+  command->footer(format_examples(
+      {"config-center team rules sales prod --approvals 2", "config-center team rules sales prod --quick-rollback",
+       "config-center team rules sales prod --freeze 'Fri 16:00-Mon 08:00 Europe/Berlin'"}));
   set_handler(*command, session, [&session, options] { return set_team_rules(session, *options); });
 }
 

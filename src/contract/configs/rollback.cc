@@ -43,6 +43,8 @@ RecordDescriptor describe(TypeTag<RollbackPreview> tag) {
       member<&T::config_count>("config_count", "The number of configs that would change"),
       member<&T::configs>("configs", "The first 1000, with 50 keys each"),
       member<&T::rejection>("refusal", "The error that the rollback would get now"),
+      member<&T::is_quick>("quick", "The team's rule quick_rollback lets it pass approvals or a freeze time")
+          .omit_empty(),
       member<&T::stops>("stops", "The changes in progress that it stops").omit_empty(),
       member<&T::unreverted_change_warnings>("not_undone", "What stays different for instances, and what to do")
           .omit_empty(),

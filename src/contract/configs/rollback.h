@@ -44,6 +44,7 @@ struct RollbackPreview {
   std::optional<Error> rejection{};
   std::vector<UndoneChange> stops{};
   std::vector<Error> unreverted_change_warnings{}, reverted_password_warnings{}, kept_password_notes{};
+  bool is_quick = false;
 };
 RecordDescriptor describe(TypeTag<RollbackPreview>);
 

@@ -6,8 +6,12 @@ namespace cc::contract {
 
 namespace {
 
+constexpr std::string_view kSharedSecretsDescription =
+    "Present if it reads the secrets of the shared application, even where shared_secrets of its application does not "
+    "allow that";
+
 json::object key_role_schema(json::object& named_schemas) {
-  return make_enum_schema(named_schemas, {}, {}, {"viewer", "developer", "publisher", "operator"});
+  return make_enum_schema(named_schemas, {}, {}, {"viewer", "developer", "publisher", "operator", "admin", "auditor"});
 }
 
 // A forgotten application must not give a key for all of them: such a key has to name its role.
@@ -36,7 +40,8 @@ RecordDescriptor describe(TypeTag<AccessKey> tag) {
                               "The environment in which the access key is valid; empty: all environments"),
       member<&T::role>(
           "role",
-          "viewer: reads and watches configs. Other roles: the permissions of a user with that role in the same scope.")
+          "viewer: reads and watches configs. admin: manages access and reads configs, but cannot publish, approve, "
+          "reveal or manage user accounts. Other roles: the permissions of a user with that role in the same scope.")
           .with_codec(codec_with_schema<Role, key_role_schema>()),
       member<&T::can_read_secrets>("secrets", "Whether the access key reads secret configs and encrypted values"),
       member<&T::description>("description"),
@@ -53,9 +58,9 @@ RecordDescriptor describe(TypeTag<AccessKey> tag) {
           "Present if the access key was created with the role keys, not by an administrator. It is valid "
           "only while its creator has all its permissions.")
           .omit_empty(),
-      member<&T::created_by>("created_by", "The user who created it"), member<&T::created_at>("created"),
-      ignored_member<&T::secret_hash>(), ignored_member<&T::token>(), ignored_member<&T::revision>(),
-      ignored_member<&T::can_read_shared_secrets>());
+      member<&T::created_by>("created_by", "The user who created it, in person or through an access key"),
+      member<&T::created_at>("created"), ignored_member<&T::secret_hash>(), ignored_member<&T::token>(),
+      ignored_member<&T::revision>(), ignored_member<&T::can_read_shared_secrets>());
 }
 
 RecordDescriptor describe(TypeTag<WorkloadIdentityRule> tag) {
@@ -84,6 +89,7 @@ RecordDescriptor describe(TypeTag<AccessKeyResponse> tag) {
                    "expires_at": "2027-01-01T00:00:00.000Z", "revoked": false, "created_by": "admin",
                    "created": "2026-01-02T03:04:05.678Z"})"},
       flattened_member<&T::key>(), member<&T::workload>("workload"),
+      member<&T::can_read_shared_secrets>("shared_secrets", kSharedSecretsDescription).omit_empty(),
       member<&T::last_used_at>(
           "last_used",
           "In lists and dry runs: when a node last accepted it, accurate to 30 seconds; absent: no "
@@ -127,13 +133,19 @@ RecordDescriptor describe(TypeTag<CreateAccessKeyRequest> tag) {
       member<&T::expires_at>("expires_at", "A time in the future; absent: never"),
       member<&T::role>(
           "role",
-          "Default: viewer. The creator of the access key must have all permissions of the role, in the whole scope.")
+          "Default: viewer. The creator of the access key must have all permissions of the role, in the whole scope. "
+          "admin and auditor take no scope, and only a global administrator creates them; admin needs expires_at or "
+          "workload.")
           .with_codec(codec_with_schema<std::optional<Role>, key_role_schema>()),
       member<&T::can_read_secrets>(
           "secrets",
           "Whether the access key reads secret configs and encrypted values. Only for the role viewer, and if "
           "the creator has the permission reveal in the whole scope; then it is the default. It reads those of the "
           "shared application only if the creator may, or in the environments in shared_secrets of its application."),
+      member<&T::can_read_shared_secrets>(
+          "shared_secrets",
+          "false: it reads the secrets of the shared application only where shared_secrets of its application allows "
+          "that, even if its creator may read them"),
       member<&T::apollo_secret>(
           "apollo_secret",
           "The secret of an access key in Apollo, in place of a new one. It signs requests of Apollo's clients, and is "
@@ -155,6 +167,7 @@ RecordDescriptor describe(TypeTag<CreateAccessKeyResponse> tag) {
                    "expires_at": "2027-01-01T00:00:00.000Z", "revoked": false, "created_by": "admin",
                    "created": "2026-01-02T03:04:05.678Z", "key": "ck_5c0e7f3b2a190d84_0b9a4c"})"},
       flattened_member<&T::key>(), member<&T::workload>("workload"),
+      member<&T::can_read_shared_secrets>("shared_secrets", kSharedSecretsDescription).omit_empty(),
       member<&T::token>("key", "Send it as Authorization: Bearer. With workload or apollo_secret: only the ID")
           .with_schema(R"({"pattern": "^ck_"})"),
       ignored_member<&T::replayed>());

@@ -8,8 +8,9 @@ json::object role_schema(json::object& named_schemas) {
   return make_enum_schema(
       named_schemas, "Role",
       "viewer: reads configs. developer: also edits drafts. publisher: also publishes. operator: operates the cluster "
-      "and reads the audit log, but no configs. auditor: reads users, teams, access keys, rules, changes and "
-      "the audit log, but no configs. admin: has all permissions. In addition to another role: emergency "
+      "and reads the audit log, but no configs. auditor: reads users, teams, access keys, rules, schemas, "
+      "mappings, subscriptions, changes and the audit log, but no configs. admin: has all permissions. In addition to "
+      "another role: emergency "
       "publishes without approvals and during freeze times; secrets sees secret configs where the user may read; keys "
       "creates access keys with at most the user's own permissions, and reads the shared application.",
       enum_names(Role::auditor));
@@ -21,7 +22,8 @@ json::object permissions_schema(json::object& named_schemas) {
       make_enum_schema(named_schemas, "Permission",
                        "reveal: see the content of secret configs; access keys can see those of their "
                        "application. emergency: publish without approvals and during freeze times. inspect: see "
-                       "users, teams, access keys, rules, who has access, and changes without contents.",
+                       "users, teams, access keys, rules, schemas, mappings, subscriptions, who has access, and "
+                       "changes without contents.",
                        enum_names(kAllPermissions.back())));
 }
 

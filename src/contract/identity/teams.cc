@@ -1,6 +1,13 @@
 #include "contract/identity/teams.h"
 
 namespace cc::contract {
+namespace {
+
+constexpr std::string_view kQuickRollbackDescription =
+    "Whether publishers can roll back the latest change of an application without approvals and in freeze times. It "
+    "takes effect only if the environment has allow_quick_rollback";
+
+}  // namespace
 
 RecordDescriptor describe(TypeTag<TeamMember> tag) {
   using T = TeamMember;
@@ -16,7 +23,8 @@ RecordDescriptor describe(TypeTag<TeamRules> tag) {
       tag, {.name = "TeamRules", .description = "What a team requires in addition to an environment"},
       member<&T::environment>("environment"),
       member<&T::approvals>("approvals", "The minimum number of approvals that a change needs").omit_empty(),
-      member<&T::freezes>("freezes").omit_empty(), member<&T::steps>("steps"));
+      member<&T::freezes>("freezes").omit_empty(), member<&T::steps>("steps"),
+      member<&T::quick_rollback>("quick_rollback", kQuickRollbackDescription).omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<Team> tag) {
@@ -92,7 +100,8 @@ RecordDescriptor describe(TypeTag<PutTeamRulesRequest> tag) {
       member<&T::approvals>("approvals", "The minimum number of approvals that a change needs; 0: none")
           .with_schema(R"({"maximum": 10})"),
       member<&T::freezes>("freezes", "Replaces all freeze times of the team; []: none"),
-      member<&T::added_freezes>("add_freezes", "Freeze times to add").omit_empty(), flattened_member<&T::edits>());
+      member<&T::added_freezes>("add_freezes", "Freeze times to add").omit_empty(), flattened_member<&T::edits>(),
+      member<&T::quick_rollback>("quick_rollback", kQuickRollbackDescription));
 }
 
 }  // namespace cc::contract

@@ -57,6 +57,7 @@ struct PutTeamRulesRequest {
   std::optional<std::vector<FreezeWindow>> freezes{};
   std::vector<FreezeWindow> added_freezes{};
   RuleEdits edits{};
+  std::optional<bool> quick_rollback{};
 };
 RecordDescriptor describe(TypeTag<PutTeamRulesRequest>);
 

@@ -28,6 +28,10 @@ RecordDescriptor describe(TypeTag<Application> tag) {
           "shared_secrets",
           "The environments in which its access keys read the secrets of the shared application, whoever created them")
           .omit_empty(),
+      member<&T::undeclared>("undeclared",
+                             "Present if it exists only because something has named it, such as a config. Any change "
+                             "of the application, even an empty one, declares it")
+          .omit_empty(),
       member<&T::last_changed_at>("changed",
                                   "Only in lists: the time of the last change of a config that the caller may read"),
       ignored_member<&T::revision>());

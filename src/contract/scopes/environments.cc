@@ -29,6 +29,10 @@ namespace {
 
 constexpr std::string_view kAnonymousReadDescription =
     "Whether all callers read the configs of all its applications, except secret ones";
+constexpr std::string_view kDeclaredOnlyDescription =
+    "Whether it refuses configs of applications that nobody has declared";
+constexpr std::string_view kAllowQuickRollbackDescription =
+    "Whether the rule quick_rollback of a team takes effect here";
 constexpr std::string_view kExemptDescription =
     "The applications for which writes by Consul, Nacos and Apollo are published at once, although steps are required";
 
@@ -104,6 +108,8 @@ RecordDescriptor describe(TypeTag<Environment> tag) {
       member<&T::freezes>("freezes").omit_empty(), member<&T::steps>("steps", "Absent: changes are published at once"),
       member<&T::exempt_applications>("exempt", kExemptDescription).omit_empty(),
       member<&T::anonymous_read>("anonymous_read", kAnonymousReadDescription).omit_empty(),
+      member<&T::declared_applications_only>("declared_applications_only", kDeclaredOnlyDescription).omit_empty(),
+      member<&T::allow_quick_rollback>("allow_quick_rollback", kAllowQuickRollbackDescription).omit_empty(),
       ignored_member<&T::revision>());
 }
 
@@ -117,7 +123,9 @@ RecordDescriptor describe(TypeTag<EffectiveTeamRules> tag) {
       member<&T::configs>("configs", "The shared configs that the team owns, as application/name").omit_empty(),
       member<&T::approvals>("approvals"), member<&T::steps>("steps"),
       member<&T::frozen_until>("frozen_until", "During a freeze time: when it ends"),
-      member<&T::frozen_reason>("frozen_reason", "During a freeze time: its reason, if it has one").omit_empty());
+      member<&T::frozen_reason>("frozen_reason", "During a freeze time: its reason, if it has one").omit_empty(),
+      member<&T::quick_rollback>("quick_rollback", "Whether publishers can roll back the latest change at once")
+          .omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<EnvironmentResponse> tag) {
@@ -151,7 +159,9 @@ RecordDescriptor describe(TypeTag<EnvironmentUpdate> tag) {
       member<&T::freezes>("freezes", "Replaces all freeze times; []: none"),
       member<&T::added_freezes>("add_freezes", "Freeze times to add").omit_empty(), ignored_member<&T::steps>(),
       member<&T::exempt_applications>("exempt", kExemptDescription),
-      member<&T::anonymous_read>("anonymous_read", kAnonymousReadDescription));
+      member<&T::anonymous_read>("anonymous_read", kAnonymousReadDescription),
+      member<&T::declared_applications_only>("declared_applications_only", kDeclaredOnlyDescription),
+      member<&T::allow_quick_rollback>("allow_quick_rollback", kAllowQuickRollbackDescription));
 }
 
 RecordDescriptor describe(TypeTag<RuleEdits> tag) {

@@ -39,6 +39,7 @@ struct EffectiveTeamRules {
   std::optional<Steps> steps{};
   std::optional<Timestamp> frozen_until{};
   std::string frozen_reason{};
+  bool quick_rollback = false;
 };
 RecordDescriptor describe(TypeTag<EffectiveTeamRules>);
 

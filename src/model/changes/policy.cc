@@ -255,7 +255,7 @@ Result<Route> evaluate_policy(const Policy& policy, const Change& change, Change
   if (action == update || action == send_back || action == close || action == pause || action == stop)
     return Route::now;
   if (change.sent_back) return fail(errors::ChangeSentBack{.number = change.number});
-  if (action == approve) return Route::now;
+  if (action == approve || facts.is_quick_rollback) return Route::now;
 
   TRYV(check_not_frozen(policy, facts));
   // A rollback is a change of its own, which the approvals of this one do not cover.

@@ -24,6 +24,7 @@ struct Policy : Environment {
   std::string team{};  // The team that contributed rules, or empty.
   bool team_requires_steps = false;
   std::vector<Guard> team_guards{};  // The guards of `steps` that the environment does not have.
+  bool has_quick_rollback = false;   // The team that owns the configs has this rule, and the environment allows it.
 };
 
 // Combines both so that the stricter rule wins. If the team requires steps, exemptions no longer apply.
@@ -50,6 +51,7 @@ std::string_view to_string(ChangeAction action);
 struct ChangeFacts {
   Timestamp now{};
   bool is_emergency = false;
+  bool is_quick_rollback = false;  // It undoes the latest change, and Policy::has_quick_rollback holds for its configs.
   bool from_compat_protocol = false;  // Its client reads back what it wrote, so it cannot wait for steps.
   // For the edit that lacks the most approvals, how many valid ones it has and needs.
   std::uint32_t approvals = 0, approvals_needed = 0;

@@ -76,8 +76,8 @@ MessageArg describe_permission(Permission permission) {
 
 // The role with the fewest permissions that includes this one.
 Role min_role(Permission permission) {
-  for (const Role role : {Role::viewer, Role::developer, Role::publisher, Role::operator_, Role::emergency,
-                          Role::secrets, Role::keys, Role::auditor}) {
+  for (const Role role : {Role::viewer, Role::developer, Role::publisher, Role::auditor, Role::operator_,
+                          Role::emergency, Role::secrets, Role::keys}) {
     if (role_allows(role, permission)) return role;
   }
   return Role::admin;
@@ -115,6 +115,7 @@ bool has_owner_grant(const Caller& caller, Permission permission, std::string_vi
 LocalizedMessage access_key_hint(const Caller& key, Permission permission, const AccessScope& requested) {
   if (!key.grants.empty() && key.grants.front().role != Role::viewer) {
     const Role role = key.grants.front().role;
+    if (role == Role::key_admin) return errors::KeyOnlyAdministers{};
     const auto others = std::ranges::count(key.grants, role, &Grant::role) - 1;
     const MessageArg scope = key.describe_scope(key.grants.front().scope);
     if (others == 0) return errors::KeyHasRole{.role = to_string(role), .scope = scope};
@@ -159,6 +160,9 @@ std::vector<Grant> merge_grants(const std::vector<CallerPtr>& keys) {
       if (seen.insert(grant).second) grants.push_back(grant);
     }
   }
+  // A workload that administers could otherwise create a key for itself in order to read secrets.
+  if (std::ranges::count(grants, Role::key_admin, &Grant::role) != 0)
+    std::erase_if(grants, [](const Grant& grant) { return grant.role == Role::secrets; });
   return grants;
 }
 
@@ -226,6 +230,11 @@ bool Caller::has_permission_anywhere(Permission permission, std::string_view env
   });
 }
 
+bool Caller::can_see_scope(std::string_view environment, std::string_view application) const {
+  return has_permission_anywhere(Permission::read, environment, application) ||
+         has_permission_anywhere(Permission::inspect, environment, application);
+}
+
 bool Caller::has_permission_in_entire_scope(Permission permission, const AccessScope& scope) const {
   if (kind == Kind::system) return true;
   const std::string_view team = scope.team.empty() ? application_team(scope.application) : scope.team;
@@ -236,6 +245,8 @@ bool Caller::has_permission_in_entire_scope(Permission permission, const AccessS
 }
 
 bool Caller::can_grant(const Grant& grant) const {
+  if (kind == Kind::access_key && grant.scope == AccessScope{} && role_allows(grant.role, Permission::operate))
+    return false;
   return has_permission_in_entire_scope(Permission::manage_users, grant.scope) &&
          (grant.role != Role::emergency || has_permission(Permission::manage_environments, grant.scope.environment));
 }

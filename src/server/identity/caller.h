@@ -80,10 +80,13 @@ struct Caller {
   // for listings, and to decide whether the scope itself is visible.
   bool has_permission_anywhere(Permission permission, std::string_view environment = {},
                                std::string_view application = {}) const;
+  // Returns true if the caller may see how a part of the scope is set up, such as its rules and schemas.
+  bool can_see_scope(std::string_view environment = {}, std::string_view application = {}) const;
   // Returns true if the caller has the permission throughout the scope.
   bool has_permission_in_entire_scope(Permission permission, const AccessScope& scope) const;
   // Returns true if the caller may give `grant` to others. The role `emergency` bypasses the rules of environments, so
-  // it also takes the permission to change them.
+  // it also takes the permission to change them. No access key appoints global administrators or operators, who
+  // control passwords, nodes and backups.
   bool can_grant(const Grant& grant) const;
   // Like has_permission_anywhere(), but `scope` may name a team.
   bool has_permission_anywhere_in_scope(Permission permission, const AccessScope& scope) const;

@@ -263,8 +263,8 @@ Caller UserDirectory::make_caller(const AccessKey& key) const {
   std::vector<Grant> grants;
   grants.reserve(scopes.size());
   for (const AccessScope& scope : scopes)
-    grants.push_back({.role = key.role, .scope = scope});
-  add_shared_application(grants, policy_, key.environment);
+    grants.push_back({.role = key.role == Role::admin ? Role::key_admin : key.role, .scope = scope});
+  if (!is_installation_key_role(key.role)) add_shared_application(grants, policy_, key.environment);
   if (key.role == Role::viewer && key.can_read_secrets) {
     for (const AccessScope& scope : scopes)
       grants.push_back({.role = Role::secrets, .scope = scope});

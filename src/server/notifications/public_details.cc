@@ -17,6 +17,7 @@ struct PublicMember {
 constexpr auto kPublicMembers = std::to_array<PublicMember>({
     {"addresses", "地址"},
     {"administrator", "管理员"},
+    {"allow_quick_rollback", "允许快速回滚"},
     {"application", "应用"},
     {"applications", "应用"},
     {"approvals", "批准数"},
@@ -30,6 +31,7 @@ constexpr auto kPublicMembers = std::to_array<PublicMember>({
     {"comment", "备注"},
     {"configs", "配置"},
     {"created_by", "创建者"},
+    {"declared_applications_only", "仅限已声明的应用"},
     {"description", "描述"},
     {"disabled", "已禁用"},
     {"display_name", "显示名称"},
@@ -53,6 +55,7 @@ constexpr auto kPublicMembers = std::to_array<PublicMember>({
     {"percent", "实例比例（%）"},
     {"production", "生产环境"},
     {"publish_at", "发布时间"},
+    {"quick_rollback", "快速回滚"},
     {"readers", "解析器"},
     {"reason", "原因"},
     {"refuse_warnings", "拒绝的警告"},

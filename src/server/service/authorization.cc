@@ -97,6 +97,12 @@ Result<> authorize_in_any_scope(ServiceContext& services, const RequestContext& 
   return authorize(services, ctx, permission, action, audit_target.value_or(environment), environment, application);
 }
 
+Result<> authorize_seeing_scope(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                                std::string_view environment, std::string_view application) {
+  if (ctx.caller->can_see_scope(environment, application)) return {};
+  return authorize(services, ctx, Permission::read, action, environment, environment, application);
+}
+
 Result<> deny(ServiceContext& services, const RequestContext& ctx, AuditAction action, std::string_view audit_target,
               Error denial) {
   record_audit(services, ctx, ctx.caller->name, action, audit_target, &denial);

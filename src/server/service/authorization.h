@@ -22,6 +22,9 @@ Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permissi
 Result<> authorize_in_any_scope(ServiceContext& services, const RequestContext& ctx, Permission permission,
                                 AuditAction action, std::string_view environment = {},
                                 std::string_view application = {}, std::optional<std::string_view> audit_target = {});
+// Like authorize_in_any_scope(), for Caller::can_see_scope().
+Result<> authorize_seeing_scope(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                                std::string_view environment = {}, std::string_view application = {});
 // Audits a denial for another reason than a missing permission, and returns it.
 Result<> deny(ServiceContext& services, const RequestContext& ctx, AuditAction action, std::string_view audit_target,
               Error denial);

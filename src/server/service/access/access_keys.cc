@@ -23,6 +23,7 @@
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/key_rotation.h"
 #include "store/proto/command.pb.h"
+#include "store/state/command_version.h"
 
 namespace cc::service {
 namespace {
@@ -79,14 +80,15 @@ contract::AccessKeyResponse describe_access_key(const identity::UserDirectory& d
 
 Result<> validate_key_request(const contract::CreateAccessKeyRequest& request, Role role, const SizeLimits& limits,
                               Timestamp now) {
-  if (role == Role::admin) return fail(errors::AccessKeyRoleAdmin{});
   if (role == Role::emergency) return fail(errors::AccessKeyRoleEmergency{});
-  if (role == Role::secrets || role == Role::keys || role == Role::auditor)
-    return fail(errors::AccessKeyRoleOfUsers{.role = to_string(role)});
+  if (role == Role::secrets || role == Role::keys) return fail(errors::AccessKeyRoleOfUsers{.role = to_string(role)});
   if (role != Role::viewer && request.can_read_secrets.value_or(false))
     return fail(errors::AccessKeySecretsNeedViewer{});
-  if (request.applications.empty() && request.environment.empty() && request.team.empty())
-    return fail(errors::AccessKeyScopeMissing{});
+  const bool has_scope = !request.applications.empty() || !request.environment.empty() || !request.team.empty();
+  if (!has_scope && !is_installation_key_role(role)) return fail(errors::AccessKeyScopeMissing{});
+  if (has_scope && is_installation_key_role(role))
+    return fail(errors::AccessKeyRoleTakesNoScope{.role = to_string(role)});
+  if (role == Role::admin && !request.expires_at && !request.workload) return fail(errors::AdminKeyNeedsLimit{});
   if (request.applications.size() > kMaxKeyApplications) {
     return fail(errors::AccessKeyTooManyApplications{.limit = kMaxKeyApplications});
   }
@@ -133,6 +135,33 @@ Result<> authorize_role(ServiceContext& services, const RequestContext& ctx, Rol
     return fail(errors::AccessKeyRoleNotHeld{.role = to_string(role), .scope = ctx.caller->describe_scope(scope)});
   }
   return {};
+}
+
+// Returns the caller whose permissions limit the new key. An access key that administers acts for its creator, who is a
+// global administrator as long as that key is valid.
+Result<identity::CallerPtr> authorize_key_creator(ServiceContext& services, const RequestContext& ctx,
+                                                  const contract::CreateAccessKeyRequest& request, Role role,
+                                                  const std::vector<AccessScope>& scopes) {
+  constexpr AuditAction kAction = AuditAction::key_create;
+  const bool is_key = ctx.caller->kind == identity::Caller::Kind::access_key;
+  if (is_installation_key_role(role) && ctx.caller->kind != identity::Caller::Kind::anonymous &&
+      (is_key || !ctx.caller->has_permission(Permission::manage_users)))
+    TRYV(deny(services, ctx, kAction, "", errors::InstallationKeyNeedsPerson{.role = to_string(role)}));
+  for (const AccessScope& scope : scopes) {
+    if (!is_key && !scope.team.empty() && ctx.caller->has_permission_in_entire_scope(Permission::manage_keys, scope))
+      continue;
+    TRYV(authorize(services, ctx, Permission::manage_keys, kAction, scope.application, scope.environment,
+                   scope.application));
+  }
+  if (!is_key) return ctx.caller;
+  if (!request.workload) TRYV(deny(services, ctx, kAction, "", errors::AccessKeyCreatesNoSecret{}));
+  const identity::UserDirectory& directory = *services.user_directory;
+  const std::string id(parse_access_key_actor(ctx.caller->name).id);
+  const AccessKey* const key = directory.access_keys().find(id);
+  identity::CallerPtr creator =
+      key == nullptr ? nullptr : directory.find_caller_by_name(key->created_by, services.clock.wall_time());
+  if (!creator) return fail(errors::UnknownAccessKey{.id = id});
+  return creator;
 }
 
 // Returns the key that has this secret already, or null. That confirms a guess, so it is only for administrators.
@@ -201,16 +230,16 @@ Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext
   request.applications.erase(std::ranges::unique(request.applications).begin(), request.applications.end());
   const std::vector<AccessScope> scopes = access_key_scopes(
       {.applications = request.applications, .environment = request.environment, .team = request.team});
-  for (const AccessScope& scope : scopes) {
-    if (!scope.team.empty() && ctx.caller->has_permission_in_entire_scope(Permission::manage_keys, scope)) continue;
-    CO_TRYV(authorize(services, ctx, Permission::manage_keys, AuditAction::key_create, scope.application,
-                      scope.environment, scope.application));
-  }
+  RequestContext creator = ctx;
+  CO_TRY(creator.caller, authorize_key_creator(services, ctx, request, role, scopes));
   CO_TRYV(validate_key_request(request, role, services.limits, services.clock.wall_time()));
-  const bool secrets = role == Role::viewer && request.can_read_secrets.value_or(
-                                                   is_permitted_in_all_scopes(*ctx.caller, Permission::reveal, scopes));
+  // A node of an earlier release would give such a key all permissions of the role.
+  if (is_installation_key_role(role))
+    CO_TRYV(require_command_version(services, state::kCommandVersion21, to_string(role)));
+  const bool secrets = role == Role::viewer && request.can_read_secrets.value_or(is_permitted_in_all_scopes(
+                                                   *creator.caller, Permission::reveal, scopes));
   for (const AccessScope& scope : scopes)
-    CO_TRYV(authorize_role(services, ctx, role, secrets, scope));
+    CO_TRYV(authorize_role(services, creator, role, secrets, scope));
   identity::GeneratedAccessKey generated;
   if (request.workload) {
     CO_TRY(generated, make_workload_key(services, *request.workload));
@@ -238,7 +267,8 @@ Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext
   for (const std::string& application : request.applications)
     payload.add_applications(application);
   payload.set_exclude_secrets(role == Role::viewer && !secrets);
-  payload.set_exclude_shared_secrets(secrets && !can_reveal_shared_secrets(*ctx.caller, request.environment));
+  payload.set_exclude_shared_secrets(secrets && !(request.can_read_shared_secrets.value_or(true) &&
+                                                  can_reveal_shared_secrets(*creator.caller, request.environment)));
   payload.set_delegated(!administers_all(*ctx.caller, scopes));
   payload.set_environment(request.environment);
   payload.set_team(request.team);
@@ -265,7 +295,8 @@ Task<Result<PutResult<contract::AccessKeyResponse>>> revoke_access_key(ServiceCo
   const AccessKey* key = services.user_directory->access_keys().find(id);
   // The denial is the same as for a key that does not exist, and does not name its application.
   if (key == nullptr || !can_manage_key(*ctx.caller, *key)) {
-    CO_TRYV(authorize(services, ctx, Permission::manage_keys, AuditAction::key_revoke, id));
+    if (!ctx.caller->has_permission(Permission::manage_keys))
+      CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::key_revoke, id));
     co_return fail(errors::UnknownAccessKey{.id = id});
   }
   AccessKey revoked = *key;

@@ -2,7 +2,9 @@
 
 #include <gmock/gmock.h>
 
+#include "server/service/scopes/rule_updates.h"
 #include "server/service/test_node.h"
+#include "store/state/command_version.h"
 
 namespace cc::service {
 namespace {
@@ -35,6 +37,20 @@ TEST_F(AccessKeysTest, LetsANewKeyReadItsApplicationImmediately) {
   EXPECT_TRUE(caller->has_permission(Permission::read, "dev", "shop"));
   EXPECT_FALSE(caller->has_permission(Permission::read, "dev", "ledger"));
   EXPECT_FALSE(caller->has_permission(Permission::publish, "dev", "shop"));
+}
+
+// A node of release 2.0.0 would ignore the rules, and take the key for a person who administers.
+TEST_F(AccessKeysTest, AdminKeysAndTheirRulesWaitForAllNodesToBeUpgraded) {
+  const contract::CreateAccessKeyRequest request{.expires_at = node.clock().wall_time() + 1h, .role = Role::admin};
+  const std::vector<EnvironmentUpdate> updates{{.name = "prod", .declared_applications_only = true},
+                                               {.name = "prod", .allow_quick_rollback = true}};
+  for (const std::uint32_t version : {state::kCommandVersion21 - 1, state::kCommandVersion21}) {
+    node.services().command_version = version;
+    const bool is_upgraded = version == state::kCommandVersion21;
+    for (const EnvironmentUpdate& update : updates)
+      EXPECT_EQ(plan_rule_update(node.services(), {.values = update}, {}).has_value(), is_upgraded);
+    EXPECT_EQ(create(node.admin_context(), request).has_value(), is_upgraded);
+  }
 }
 
 TEST_F(AccessKeysTest, LetsAKeyReadSeveralApplicationsWithTheirSecrets) {

@@ -274,7 +274,7 @@ class RandomTeamActions : private Company {
   }
   std::string any_team() { return one_in(4) ? pick({"retail", ""}) : "sales"; }
   std::string any_user() { return pick({"ann", "bob", "ann", "bob", "lead"}); }
-  Role any_role() { return static_cast<Role>(random_() % static_cast<unsigned>(Role::unknown)); }
+  Role any_role() { return static_cast<Role>(random_() % static_cast<unsigned>(Role::key_admin)); }
   Grant any_grant() {
     Grant chosen{.role = any_role(), .scope = {.environment = pick({"", "dev", "prod"})}};
     if (one_in(2)) {

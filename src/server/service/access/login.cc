@@ -15,6 +15,7 @@
 #include "server/service/access/errors.h"
 #include "server/service/access/ldap_login.h"
 #include "server/service/access/login_queue.h"
+#include "server/service/access/users.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/audit/audit_writer.h"
 #include "server/service/authorization.h"
@@ -195,7 +196,7 @@ Task<Result<CommitResult>> set_password(ServiceContext& services, const RequestC
                                         std::string password, std::optional<std::string> current_password) {
   const bool is_self = ctx.caller->kind == identity::Caller::Kind::user && ctx.caller->name == username;
   if (is_self && !current_password) co_return fail(errors::CurrentPasswordMissing{});
-  if (!is_self) CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::user_password, username));
+  if (!is_self) CO_TRYV(authorize_account_management(services, ctx, AuditAction::user_password, username));
   if (!services.allow_local_passwords) co_return fail(errors::LocalPasswordsOff{});
   const User* found = services.user_directory->find_user(username);
   if (found == nullptr) co_return fail(errors::UserNotFound{.name = username});

@@ -80,8 +80,7 @@ class TeamVisibility {
 
  private:
   bool can_see_scope(std::string_view environment, std::string_view application) const {
-    return caller_.has_permission_anywhere(Permission::read, environment, application) ||
-           caller_.has_permission_anywhere(Permission::inspect, environment, application);
+    return caller_.can_see_scope(environment, application);
   }
 
   const identity::UserDirectory& directory_;
@@ -95,6 +94,8 @@ Result<> authorize_member_roles(ServiceContext& services, const RequestContext& 
   if (team == nullptr) return {};  // the state machine rejects the command
   for (const Grant& grant : team->grants) {
     if (!ctx.caller->can_grant(grant)) {
+      if (ctx.caller->kind == identity::Caller::Kind::access_key)
+        return authorize_grant(services, ctx, AuditAction::team_add_member, team->name, grant);
       return deny(
           services, ctx, AuditAction::team_add_member, team->name,
           errors::TeamHasRoleOfOthers{
@@ -141,7 +142,7 @@ Environment find_team_rules(const identity::UserDirectory& directory, const std:
   if (team == nullptr) return {};
   const auto rules = std::ranges::find(team->rules, environment, &TeamRules::environment);
   if (rules == team->rules.end()) return {};
-  return {.approvals = rules->approvals, .freezes = rules->freezes, .steps = rules->steps};
+  return to_environment_rules(*rules);
 }
 
 Result<> validate_team_member(const SizeLimits& limits, const contract::TeamMemberRequest& change) {
@@ -206,6 +207,10 @@ Task<Result<CommitResult>> put_team(ServiceContext& services, const RequestConte
                                     contract::PutTeamRequest request) {
   const std::string& name = request.team.name;
   // Roles for the applications of a team end with it. So only an administrator of all users passes for a new one.
+  if (ctx.caller->kind == identity::Caller::Kind::user &&
+      !ctx.caller->has_permission_in_entire_scope(Permission::manage_users, team_scope(name)))
+    CO_TRYV(deny(services, ctx, AuditAction::team_put, name,
+                 errors::CannotAddOrChangeTeam{.user = ctx.caller->name, .name = name}));
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_users, AuditAction::team_put, name, name));
   CO_TRYV(validate_new_name(name, "team"));
   if (request.description) CO_TRYV(validate_text_field(services.limits, *request.description, "description"));
@@ -287,7 +292,8 @@ Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const Reques
   const contract::PutEnvironmentRequest rules{.values = {.name = request.environment,
                                                          .approvals = request.approvals,
                                                          .freezes = std::move(request.freezes),
-                                                         .added_freezes = std::move(request.added_freezes)},
+                                                         .added_freezes = std::move(request.added_freezes),
+                                                         .allow_quick_rollback = request.quick_rollback},
                                               .edits = std::move(request.edits)};
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;

@@ -22,7 +22,7 @@ namespace {
 Result<> authorize_user_read(ServiceContext& services, const RequestContext& ctx, AuditAction action,
                              std::string_view target) {
   if (ctx.caller->has_permission_anywhere(Permission::inspect)) return {};
-  return authorize(services, ctx, Permission::manage_users, action, target);
+  return authorize(services, ctx, Permission::inspect, action, target);
 }
 
 Result<> authorize_role_management(ServiceContext& services, const RequestContext& ctx, AuditAction action,
@@ -75,7 +75,7 @@ Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestConte
                                     contract::PutUserRequest request) {
   const User* existing = services.user_directory->find_user(request.name);
   const AuditAction action = existing != nullptr ? AuditAction::user_update : AuditAction::user_create;
-  CO_TRYV(authorize(services, ctx, Permission::manage_users, action, request.name));
+  CO_TRYV(authorize_account_management(services, ctx, action, request.name));
   CO_TRYV(validate_user_name(request.name));
   if (existing == nullptr) CO_TRYV(validate_new_user_name(request.name, services.user_directory->users()));
   if (request.display_name) CO_TRYV(validate_text_field(services.limits, *request.display_name, "display name"));
@@ -108,7 +108,7 @@ Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestConte
 }
 
 Task<Result<CommitResult>> unlock_user(ServiceContext& services, const RequestContext& ctx, std::string name) {
-  CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::user_unlock, name));
+  CO_TRYV(authorize_account_management(services, ctx, AuditAction::user_unlock, name));
   CO_TRYV(validate_user_name(name));
   log::Command command;
   command.mutable_record_audit()->set_unlocked_user(name);
@@ -116,17 +116,26 @@ Task<Result<CommitResult>> unlock_user(ServiceContext& services, const RequestCo
 }
 
 Task<Result<CommitResult>> delete_user(ServiceContext& services, const RequestContext& ctx, std::string name) {
-  CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::user_delete, name));
+  CO_TRYV(authorize_account_management(services, ctx, AuditAction::user_delete, name));
   CO_TRYV(validate_user_name(name));
   log::Command command;
   command.mutable_delete_user()->set_name(name);
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
+Result<> authorize_account_management(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                                      std::string_view user) {
+  TRYV(authorize(services, ctx, Permission::manage_users, action, user));
+  if (ctx.caller->kind != identity::Caller::Kind::access_key) return {};
+  return deny(services, ctx, action, user, errors::AccessKeyManagesNoAccounts{});
+}
+
 Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, AuditAction action,
                          std::string_view audit_target, const Grant& grant) {
   if (ctx.caller->can_grant(grant)) return {};
   TRYV(authorize_role_management(services, ctx, action, audit_target, grant.scope));
+  if (grant.role != Role::emergency)
+    return deny(services, ctx, action, audit_target, errors::AccessKeyGrantsGlobalRole{.role = to_string(grant.role)});
   return deny(services, ctx, action, audit_target,
               errors::EmergencyNeedsEnvironmentAdministrator{
                   .scope = ctx.caller->describe_scope({.environment = grant.scope.environment})});

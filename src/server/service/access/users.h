@@ -31,6 +31,11 @@ Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestConte
 Task<Result<CommitResult>> unlock_user(ServiceContext& services, const RequestContext& ctx, std::string name);
 Task<Result<CommitResult>> delete_user(ServiceContext& services, const RequestContext& ctx, std::string name);
 
+// Like authorize(), for creating, changing or deleting a user, or setting a password. No access key may do that,
+// because it could then log in as a person.
+Result<> authorize_account_management(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                                      std::string_view user);
+
 // Like authorize(), for Caller::can_grant().
 Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, AuditAction action,
                          std::string_view audit_target, const Grant& grant);

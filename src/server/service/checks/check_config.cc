@@ -80,6 +80,10 @@ Task<Result<contract::CheckConfigResponse>> check_config(ServiceContext& service
   if (!has_environment) {
     result.problems.push_back(to_check_problem(errors::ValidatedEnvironmentNotFound{.name = address.environment}));
   }
+  CO_TRY(const std::optional<Error> undeclared,
+         co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::find_declaration_error,
+                              address.environment, address.application));
+  if (undeclared) result.problems.push_back(to_check_problem(*undeclared));
   if (auto name = validate_new_address(services, address); !name)
     result.problems.push_back(to_check_problem(name.error()));
   // Only a warning, because empty=true allows publishing.

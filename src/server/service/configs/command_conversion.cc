@@ -73,7 +73,8 @@ PublishResult to_publish_result(const ServiceContext& services, const RequestCon
                        .is_emergency = !ctx.emergency_reason.empty(),
                        .dry_run = ctx.dry_run,
                        .changes = to_change_statuses(outcome),
-                       .superseded = {outcome.superseded().begin(), outcome.superseded().end()}};
+                       .superseded = {outcome.superseded().begin(), outcome.superseded().end()},
+                       .is_quick_rollback = outcome.is_quick_rollback()};
   change.published.reserve(static_cast<std::size_t>(outcome.published_size()));
   for (log::PublishResult& item : *outcome.mutable_published()) {
     const bool deleted = item.sha256().empty();

@@ -49,6 +49,7 @@ struct PublishResult {
   std::vector<PublishedConfig> overlaid{};
   std::vector<contract::ChangeStatus> changes{};  // those that are not published yet
   std::vector<ChangeNumber> superseded{};         // the changes that it has stopped or closed
+  bool is_quick_rollback = false;                 // as in log::Outcome
 };
 
 struct Transaction {

@@ -26,6 +26,7 @@
 #include "server/service/writes/submit.h"
 #include "store/state/apply/errors.h"
 #include "store/state/changes/errors.h"
+#include "store/state/command_version.h"
 #include "store/state/errors.h"
 
 namespace cc::service {
@@ -35,9 +36,10 @@ using contract::RollbackTarget;
 
 class RollbackDestination final : public Destination {
  public:
-  RollbackDestination(const std::string& comment, bool force)
+  RollbackDestination(const ServiceContext& services, const std::string& comment, bool force, bool keeps_passwords)
       : Destination({.edits = {.force = force}, .action = AuditAction::config_rollback, .wants_warnings = false}) {
     publishing.set_comment(comment);
+    publishing.set_keeps_passwords(keeps_passwords && services.command_version >= state::kCommandVersion21);
     publishing.set_action(std::string(to_string(AuditAction::config_rollback)));
   }
 
@@ -135,7 +137,7 @@ Task<Result<log::Outcome>> propose_rollback(ServiceContext& services, const Requ
                                             const log::StopChange* failure = nullptr) {
   const RollbackTarget& target = request.target;
   CO_TRYV(check_stops_previewed(plan, request.preview_revision));
-  RollbackDestination destination(request.comment, target.force);
+  RollbackDestination destination(services, request.comment, target.force, target.keep_passwords.value_or(true));
   log::PublishConfigs& publishing = destination.publishing;
   if (failure != nullptr) *publishing.mutable_failure() = *failure;
   const auto require_unchanged = [&](std::string text, bool is_prefix) {
@@ -222,7 +224,7 @@ Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const Req
                                    .source = RestoredRelease{.release = std::move(target)},
                                    .expected_revision = expected_revision,
                                    .rolled_back_from = target_release}};
-  RollbackDestination destination(comment, force);
+  RollbackDestination destination(services, comment, force, /*keeps_passwords=*/true);
   CO_TRY(Submission done, co_await submit(services, ctx, std::move(edits), destination));
   co_return to_publish_result(services, ctx, std::move(done.outcome));
 }

@@ -160,6 +160,7 @@ Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& service
   const contract::RollbackRequest request{.target = std::move(target)};
   const Result<PublishResult> outcome = co_await carry_out_rollback(services, dry, request, plan);
   if (!outcome) preview.rejection = outcome.error();
+  preview.is_quick = outcome && outcome->is_quick_rollback;
   for (const Change& change : plan.in_progress) {
     // Only the dry run finds the gray releases that cannot be merged with the rollback.
     const bool is_target = plan.change && plan.change->number == change.number;

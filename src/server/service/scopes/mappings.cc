@@ -34,7 +34,7 @@ std::set<std::pair<NameMappingKind, std::string_view>> foreign_targets(const Ser
                                                                        const identity::Caller& caller,
                                                                        const std::vector<NameMappingEntry>& mappings) {
   std::set<std::pair<NameMappingKind, std::string_view>> foreign;
-  if (caller.has_permission(Permission::read)) return foreign;
+  if (caller.has_permission(Permission::read) || caller.has_permission(Permission::inspect)) return foreign;
   // An import must know where to put configs that do not exist yet.
   const bool imports = caller.has_permission_anywhere(Permission::edit_draft);
   for (const NameMappingEntry& mapping : mappings) {
@@ -53,7 +53,7 @@ std::set<std::pair<NameMappingKind, std::string_view>> foreign_targets(const Ser
 }  // namespace
 
 Result<std::vector<NameMappingEntry>> list_mappings(ServiceContext& services, const RequestContext& ctx) {
-  TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::mapping_list));
+  TRYV(authorize_seeing_scope(services, ctx, AuditAction::mapping_list));
   const std::vector<NameMappingEntry> all_mappings = services.mappings->list();
   const auto foreign = foreign_targets(services, *ctx.caller, all_mappings);
   std::vector<NameMappingEntry> mappings = all_mappings;
@@ -65,8 +65,8 @@ Result<std::vector<NameMappingEntry>> list_mappings(ServiceContext& services, co
     const auto target_if = [&](NameMappingKind kind) {
       return mapping.kind == kind ? std::string_view(mapping.target) : "";
     };
-    return !ctx.caller->has_permission_anywhere(Permission::read, target_if(NameMappingKind::nacos_namespace),
-                                                target_if(NameMappingKind::nacos_group));
+    return !ctx.caller->can_see_scope(target_if(NameMappingKind::nacos_namespace),
+                                      target_if(NameMappingKind::nacos_group));
   });
   return mappings;
 }

@@ -8,6 +8,7 @@
 #include "server/service/changes/guard.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/errors.h"
+#include "server/service/propose.h"
 #include "store/state/command_version.h"
 #include "store/state/commands/environment_change.h"
 
@@ -89,6 +90,10 @@ Result<log::PutEnvironment> plan_rule_update(ServiceContext& services, contract:
   constexpr std::uint64_t kMaxApprovals = 10;
   if (const std::uint64_t approvals = request.values.approvals.value_or(0); approvals > kMaxApprovals)
     return fail(errors::InvalidApprovalCount{.approvals = approvals, .limit = kMaxApprovals});
+  if (request.values.declared_applications_only == true)
+    TRYV(require_command_version(services, state::kCommandVersion21, "declared_applications_only"));
+  if (request.values.allow_quick_rollback == true)
+    TRYV(require_command_version(services, state::kCommandVersion21, "quick_rollback"));
   EnvironmentUpdate base;
   TRYV(plan_freezes(services, request, stored, base));
   TRYV(plan_exemptions(request, stored, base));

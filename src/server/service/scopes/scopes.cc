@@ -178,8 +178,7 @@ Result<> authorize_team_change(ServiceContext& services, const RequestContext& c
 
 // Whether the caller may see an environment or an application, with its rules. "": any.
 bool can_see_scope(const RequestContext& ctx, std::string_view environment, std::string_view application = {}) {
-  return ctx.caller->has_permission_anywhere(Permission::read, environment, application) ||
-         ctx.caller->has_permission_anywhere(Permission::inspect, environment, application);
+  return ctx.caller->can_see_scope(environment, application);
 }
 
 Result<> set_config_teams(ServiceContext& services, const RequestContext& ctx, const TeamByConfigName& teams,
@@ -340,7 +339,7 @@ Task<Result<>> add_configs_in_use(ServiceContext& services, const RequestContext
 
 void redact_required_guards(const identity::Caller& caller, const AccessScope& scope, std::optional<Steps>& steps) {
   redact_guards(steps, caller.has_permission_anywhere_in_scope(Permission::publish, scope) ||
-                           caller.has_permission_anywhere_in_scope(Permission::manage_environments, scope));
+                           caller.has_permission_anywhere_in_scope(Permission::inspect, scope));
 }
 
 Task<Result<Page<Environment>>> list_environments(ServiceContext& services, const RequestContext& ctx,
@@ -356,7 +355,7 @@ Task<Result<Page<Environment>>> list_environments(ServiceContext& services, cons
 
 Task<Result<std::vector<state::TeamRulesInfo>>> list_team_rules(ServiceContext& services, const RequestContext& ctx) {
   const state::VisibilityFilter readable = [caller = ctx.caller](const ConfigAddress& address) {
-    return caller->has_permission_anywhere(Permission::read, address.environment, address.application);
+    return caller->can_see_scope(address.environment, address.application);
   };
   CO_TRY(auto teams,
          co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_team_rules, readable));
@@ -538,7 +537,7 @@ Task<Result<Page<ConfigCluster>>> list_clusters(ServiceContext& services, const 
   const auto get_name = [](const ConfigCluster& item) { return cluster_path(item); };
   std::ranges::sort(items, {}, get_name);
   co_return paginate_by_name(items, page, get_name, [&](const ConfigCluster& item) {
-    return ctx.caller->has_permission_anywhere(Permission::read, item.environment, item.application);
+    return can_see_scope(ctx, item.environment, item.application);
   });
 }
 

@@ -24,6 +24,10 @@ bool can_manage_subscription(const identity::Caller& caller, const Subscription&
   return caller.has_permission_in_entire_scope(Permission::manage_applications, subscription.scope());
 }
 
+bool can_see_subscription(const identity::Caller& caller, const Subscription& subscription) {
+  return caller.has_permission_in_entire_scope(Permission::inspect, subscription.scope());
+}
+
 // The messages contain all changes in the scope, so the permission is required for the whole scope.
 Result<> authorize_subscription(ServiceContext& services, const RequestContext& ctx, const Subscription& subscription,
                                 AuditAction action) {
@@ -163,14 +167,14 @@ Task<> retry_failing_delivery(ServiceContext& services, RequestContext ctx, cons
 
 Task<Result<Page<contract::SubscriptionResponse>>> list_subscriptions(ServiceContext& services,
                                                                       const RequestContext& ctx, PageRequest page) {
-  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::manage_applications, AuditAction::subscription_list));
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::inspect, AuditAction::subscription_list));
   CO_TRY(const auto subscriptions,
          co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_subscriptions));
   CO_TRY(
       auto found,
       paginate_by_name(
           subscriptions, page, [](const Subscription& subscription) -> const std::string& { return subscription.name; },
-          [&](const Subscription& subscription) { return can_manage_subscription(*ctx.caller, subscription); }));
+          [&](const Subscription& subscription) { return can_see_subscription(*ctx.caller, subscription); }));
   Page<contract::SubscriptionResponse> out{.items = {}, .next_cursor = std::move(found.next_cursor)};
   for (const Subscription& subscription : found.items)
     out.items.push_back(describe_subscription(services.keyring.get(), subscription));
@@ -179,6 +183,13 @@ Task<Result<Page<contract::SubscriptionResponse>>> list_subscriptions(ServiceCon
 
 Task<Result<contract::SubscriptionResponse>> read_subscription(ServiceContext& services, const RequestContext& ctx,
                                                                std::string name) {
+  if (ctx.caller->has_permission_anywhere(Permission::inspect)) {
+    CO_TRY(const auto seen, co_await find_subscription(services, ctx, name));
+    if (seen && can_see_subscription(*ctx.caller, *seen))
+      co_return describe_subscription(services.keyring.get(), *seen);
+    if (!ctx.caller->has_permission_anywhere(Permission::manage_applications))
+      co_return fail(errors::UnknownSubscription{.name = name});
+  }
   CO_TRY(const auto found, co_await require_subscription(services, ctx, name, AuditAction::subscription_read));
   co_return describe_subscription(services.keyring.get(), found);
 }

@@ -96,7 +96,7 @@ bool has_same_declared_type(const std::optional<LatestRelease>& before, const Re
 Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, const log::PublishConfigs::Item& item,
                       PlannedRelease& planned) {
   Release& release = planned.release;
-  release.comment = op.comment();
+  release.comment = item.comment().empty() ? op.comment() : item.comment();
   const std::string& address = release.address_text;
   TRYV(check_unchanged_since_ci_check(context, address));
   planned.before = find_latest_release(context, address);
@@ -111,7 +111,7 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
       return {};
     }
     if (!context.command.has_put_environment()) TRYV(check_environment_exists(context, release.address.environment));
-    TRYV(check_application_name(context, release.address.application));
+    TRYV(check_application_name(context, release.address.environment, release.address.application));
   }
   if (item.has_expected()) TRYV(check_config_precondition(context, item.expected(), address, planned.before));
   if (item.has_merged_revision()) TRYV(check_merged_revision(context, item.merged_revision(), address, planned.before));
@@ -219,7 +219,7 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
   const auto before = find_latest_release(context, address);
   if (!before) return fail(errors::ConfigNotFound{.key = address});
   TRYV(check_environment_exists(context, release.address.environment));
-  TRYV(check_application_name(context, release.address.application));
+  TRYV(check_application_name(context, release.address.environment, release.address.application));
   if (op.has_expected()) TRYV(check_config_precondition(context, op.expected(), address, before));
   {
     RowCursor rows =

@@ -75,6 +75,11 @@ std::unexpected<Error> ApplyContext::reject_as_outdated(const LocalizedMessage& 
   return fail(errors::Outdated{.change = reason}, R"({"outdated":true})");
 }
 
+std::string ApplyContext::find_responsible_user() const {
+  const std::string key(parse_access_key_actor(command.actor()).id);
+  return key.empty() ? command.actor() : db.query_string("SELECT created_by FROM access_key WHERE id = ?", key);
+}
+
 void ApplyContext::set_audit_action(AuditAction action, std::string target) {
   action_ = action;
   target_ = std::move(target);
@@ -103,6 +108,8 @@ void ApplyContext::audit_change(AuditAction action, const std::string& target, c
     extra_members += fmt::format(R"({}"emergency":true,"reason":{})", extra_members.empty() ? "" : ",",
                                  boost::json::serialize(boost::json::string(command.emergency_reason())));
   }
+  if (is_writing_quick_rollback && (action == AuditAction::config_rollback || action == AuditAction::config_delete))
+    extra_members += fmt::format(R"({}"quick_rollback":true)", extra_members.empty() ? "" : ",");
   AuditRecord raw = make_audit_record();
   raw.action = to_string(action);
   raw.target = target;

@@ -44,10 +44,14 @@ class ApplyContext {
   // The configs for update_overlays(): those whose changes in progress the command has altered, and those that have an
   // overlay and got a release. The value is Edit::content_id if that release was an edit in progress, and otherwise 0.
   std::map<std::string, Revision> touched_configs;
-  std::string on_behalf_of;  // the user whose change the leader completes
+  std::string on_behalf_of;                // the user whose change the leader completes
+  bool is_writing_quick_rollback = false;  // for the audit records of its releases: changes/quick_rollback.h
 
   // Returns the author to record in this command's releases.
   const std::string& author() const { return on_behalf_of.empty() ? command.actor() : on_behalf_of; }
+  // Returns the user who answers for the access keys and subscriptions that the command creates: the actor or, if that
+  // is an access key, its creator. They then outlast a rotation of that key, but not the user's permissions.
+  std::string find_responsible_user() const;
   // Returns the owner whose quotas the command counts against.
   const std::string& quota_owner() const {
     return command.quota_owner().empty() ? command.actor() : command.quota_owner();
@@ -192,10 +196,11 @@ Result<> check_team_exists(ApplyContext& context, const std::string& name);
 // Updates the team's revision and makes the node reload it. Call it after changing its members, grants or rules.
 void bump_team_revision(ApplyContext& context, const std::string& name);
 // Fails if the application does not exist, and its name differs from that of another one only in case, unless the
-// actor administers all applications. A command that names an application calls this among its checks, and
-// ensure_application() among its writes. Both accept "", which stands for all applications.
-Result<> check_application_name(ApplyContext& context, const std::string& name);
-// Creates the application if needed.
+// actor administers all applications. Also fails if `environment` takes only declared applications, and this one is
+// neither declared nor has had configs there. A command that names an application calls this among its checks, and
+// ensure_application() among its writes. "" stands for all applications, or for no particular environment.
+Result<> check_application_name(ApplyContext& context, const std::string& environment, const std::string& name);
+// Creates the application if needed, as an undeclared one.
 void ensure_application(ApplyContext& context, const std::string& name);
 // Creates the application and the cluster if needed. The environment must exist.
 void ensure_application_and_cluster(ApplyContext& context, const std::string& environment,

@@ -59,7 +59,7 @@ Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& op,
   Draft& draft = planned.draft;
   draft.address = planned.address.to_string();
   TRYV(check_environment_exists(context, planned.address.environment));
-  TRYV(check_application_name(context, planned.address.application));
+  TRYV(check_application_name(context, planned.address.environment, planned.address.application));
   TRY(draft.format, parse_format(op.format()));
   const std::optional<Draft>& before = planned.previous_draft = find_draft(context.db, draft.address);
   TRYV(check_draft_precondition(context, op.has_expected() ? &op.expected() : nullptr, op.require_own_draft(),

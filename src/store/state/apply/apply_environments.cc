@@ -17,6 +17,7 @@
 #include "store/state/changes/policy_cache.h"
 #include "store/state/changes/redirection.h"
 #include "store/state/changes/transitions.h"
+#include "store/state/command_version.h"
 #include "store/state/commands/environment_change.h"
 #include "store/state/commands/freeze_codec.h"
 #include "store/state/errors.h"
@@ -40,7 +41,9 @@ constexpr auto kEnvironmentTable = make_table<Environment>(
     column("approvals", &Environment::approvals), column<FreezeWindowsCodec>("freezes", &Environment::freezes),
     column<StepsCodec>("steps", &Environment::steps),
     column<LineListCodec>("exempt", &Environment::exempt_applications),
-    column("anonymous_read", &Environment::anonymous_read));
+    column("anonymous_read", &Environment::anonymous_read),
+    column("declared_applications_only", &Environment::declared_applications_only),
+    column("allow_quick_rollback", &Environment::allow_quick_rollback));
 
 struct ConfigTeamsCodec {
   static void read(const RowCursor& rows, int index, TeamByConfigName& value) {
@@ -65,7 +68,8 @@ constexpr auto kApplicationTable = make_table<Application, 1>(
     column("created", &Application::created_at), column<CommaListCodec>("readers", &Application::parsers),
     column<ConfigTeamsCodec>("config_teams", &Application::config_teams),
     column<LineListCodec>("anonymous_read", &Application::anonymous_read_environments),
-    column<LineListCodec>("shared_secrets", &Application::shared_secret_environments));
+    column<LineListCodec>("shared_secrets", &Application::shared_secret_environments),
+    column("undeclared", &Application::undeclared));
 
 constexpr auto kClusterTable = make_table<ConfigCluster>(
     "cluster", column("environment", &ConfigCluster::environment), column("application", &ConfigCluster::application),
@@ -126,7 +130,7 @@ boost::json::array describe_freezes(const std::vector<FreezeWindow>& freezes) {
 // Omits fields that have no value.
 std::string describe(const Environment& environment, const std::vector<std::string>& weakened = {}) {
   const auto& [name, description, revision, created, order, color, production, refuse_warnings, approvals, freezes,
-               steps, exempt, anonymous_read] = environment;
+               steps, exempt, anonymous_read, declared_only, quick_rollback] = environment;
   boost::json::object object{{"description", description}};
   if (order != 0) object["order"] = order;
   if (!color.empty()) object["color"] = color;
@@ -137,6 +141,8 @@ std::string describe(const Environment& environment, const std::vector<std::stri
   if (steps) object["steps"] = to_string(*steps);
   if (!exempt.empty()) object["exempt"] = boost::json::array(exempt.begin(), exempt.end());
   if (anonymous_read) object["anonymous_read"] = true;
+  if (declared_only) object["declared_applications_only"] = true;
+  if (quick_rollback) object["allow_quick_rollback"] = true;
   if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
   return to_json_string(object);
 }
@@ -159,6 +165,7 @@ std::vector<std::string> find_rules_weakened_by_team_changes(const ApplyContext&
 
 std::string describe(const Application& application, const std::vector<std::string>& weakened = {}) {
   boost::json::object object{{"description", application.description}};
+  if (application.undeclared) object["undeclared"] = true;
   if (!application.team.empty()) object["team"] = application.team;
   if (!application.parsers.empty()) object["readers"] = CommaListCodec::write(application.parsers);
   for (const auto& [config, team] : application.config_teams)
@@ -171,15 +178,12 @@ std::string describe(const Application& application, const std::vector<std::stri
   return to_json_string(object);
 }
 
-Environment as_environment(const TeamRules& rules) {
-  return {.approvals = rules.approvals, .freezes = rules.freezes, .steps = rules.steps};
-}
-
 std::string describe(const TeamRules& rules, const std::vector<std::string>& weakened = {}) {
   boost::json::object object{{"environment", rules.environment}};
   if (rules.approvals != 0) object["approvals"] = rules.approvals;
   if (!rules.freezes.empty()) object["freezes"] = describe_freezes(rules.freezes);
   if (rules.steps) object["steps"] = to_string(*rules.steps);
+  if (rules.quick_rollback) object["quick_rollback"] = true;
   if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
   return to_json_string(object);
 }
@@ -226,7 +230,7 @@ std::optional<Environment> find_environment(Database& db, const std::string& nam
 // Succeeds if a new application with this name would take over neither the clients nor the history of another one.
 Result<> check_application_name_is_free(ApplyContext& context, const std::string& name) {
   if (application_exists(context.db, name)) return fail(errors::ApplicationExists{.name = name});
-  TRYV(check_application_name(context, name));
+  TRYV(check_application_name(context, "", name));
   if (!find_applications_with_configs(context.db, {{"", name}}).empty())
     return fail(errors::ApplicationNameHasHistory{.name = name});
   // A label creates no application, because anyone who may start a gray release can write one.
@@ -388,8 +392,21 @@ Result<> check_environment_exists(ApplyContext& context, const std::string& name
       .name = name, .names = existing.empty() ? MessageArg(errors::NoEnvironmentsYet{}) : existing});
 }
 
-Result<> check_application_name(ApplyContext& context, const std::string& name) {
-  if (name.empty() || application_exists(context.db, name)) return {};
+// An application that has had configs in the environment is no typo, and turning the rule on must not lock it out.
+Result<> check_application_declared(Database& db, const std::string& environment, const std::string& name) {
+  if (!db.has_row("SELECT 1 FROM environment WHERE name = ? AND declared_applications_only", environment)) return {};
+  const std::optional<Application> found = find_application(db, name);
+  if (!found) return fail(errors::ApplicationNotDeclared{.environment = environment, .name = name});
+  if (!found->undeclared ||
+      db.has_row("SELECT 1 FROM config WHERE key > ?1 || '/' AND key < ?1 || '0'", environment + "/" + name))
+    return {};
+  return fail(errors::ApplicationOnlyNamed{.environment = environment, .name = name});
+}
+
+Result<> check_application_name(ApplyContext& context, const std::string& environment, const std::string& name) {
+  if (name.empty()) return {};
+  TRYV(check_application_declared(context.db, environment, name));
+  if (application_exists(context.db, name)) return {};
   if (!context.db.has_row("SELECT 1 FROM application WHERE name = ? COLLATE NOCASE", name)) return {};
   // Nacos tells such groups apart, so a migration can need both.
   const std::vector<Grant> grants = load_effective_grants(context.db, context.command.actor());
@@ -399,7 +416,9 @@ Result<> check_application_name(ApplyContext& context, const std::string& name) 
 
 void ensure_application(ApplyContext& context, const std::string& name) {
   if (name.empty() || application_exists(context.db, name)) return;
-  save_record<kApplicationTable>(context, new_record<Application>(context, name));
+  auto application = new_record<Application>(context, name);
+  application.undeclared = context.supports_command_version(kCommandVersion21);
+  save_record<kApplicationTable>(context, std::move(application));
   context.audit_change(AuditAction::application_create, name, "", "{}");
 }
 
@@ -417,7 +436,7 @@ void ensure_application_and_cluster(ApplyContext& context, const std::string& en
 void to_proto(const EnvironmentUpdate& update, log::PutEnvironment& out) {
   // A new member does not compile until it is named here.
   const auto& [name, description, order, color, production, refuse_warnings, approvals, freezes, more_freezes, steps,
-               exempt, anonymous_read] = update;
+               exempt, anonymous_read, declared_only, quick_rollback] = update;
   out.set_name(name);
   if (description) out.set_description(*description);
   if (order) out.set_order(static_cast<std::uint32_t>(*order));
@@ -435,6 +454,8 @@ void to_proto(const EnvironmentUpdate& update, log::PutEnvironment& out) {
   if (steps) out.set_steps(StepsCodec::write(steps->value));
   if (exempt) out.set_exempt_applications(LineListCodec::write(*exempt));
   if (anonymous_read) out.set_anonymous_read(*anonymous_read);
+  if (declared_only) out.set_declared_applications_only(*declared_only);
+  if (quick_rollback) out.set_allow_quick_rollback(*quick_rollback);
 }
 
 Environment merge_environment_update(const log::PutEnvironment& op, Environment environment) {
@@ -447,6 +468,8 @@ Environment merge_environment_update(const log::PutEnvironment& op, Environment 
   if (op.has_steps()) environment.steps = StepsCodec::parse(op.steps());
   if (op.has_exempt_applications()) environment.exempt_applications = LineListCodec::parse(op.exempt_applications());
   if (op.has_anonymous_read()) environment.anonymous_read = op.anonymous_read();
+  if (op.has_declared_applications_only()) environment.declared_applications_only = op.declared_applications_only();
+  if (op.has_allow_quick_rollback()) environment.allow_quick_rollback = op.allow_quick_rollback();
   return environment;
 }
 
@@ -463,7 +486,7 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& op) {
   }
   if (before == after) return context.accept_as_no_op();
   for (const std::string& application : after.exempt_applications)
-    TRYV(check_application_name(context, application));
+    TRYV(check_application_name(context, "", application));
   TRYV(apply_embedded_publish(context, op.configs()));
   store_environment(context, before, after);
   return {};
@@ -491,12 +514,15 @@ Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
   const TeamRules before =
       find_row<kTeamRulesTable, "WHERE team = ? AND environment = ?">(context.db, op.team(), change.name())
           .value_or(none);
-  const Environment stored = as_environment(before);
+  const Environment stored = to_environment_rules(before);
   TRY(Environment later,
       keep_concurrent_rule_updates(context, change, stored, merge_environment_update(change, stored)));
   TRY(later.freezes, add_freezes(context, change, later.freezes));
-  const TeamRules after{
-      .environment = change.name(), .approvals = later.approvals, .freezes = later.freezes, .steps = later.steps};
+  const TeamRules after{.environment = change.name(),
+                        .approvals = later.approvals,
+                        .freezes = later.freezes,
+                        .steps = later.steps,
+                        .quick_rollback = later.allow_quick_rollback};
   if (before == after) return context.accept_as_no_op();
   store_team_rules(context, op.team(), before, after);
   return {};
@@ -511,7 +537,7 @@ void store_team_rules(ApplyContext& context, const std::string& team, const Team
   bump_team_revision(context, team);
   context.audit_change(
       AuditAction::team_rules, team, describe(before),
-      describe(after, find_weakened_rules(as_environment(before), as_environment(after), context.now())));
+      describe(after, find_weakened_rules(to_environment_rules(before), to_environment_rules(after), context.now())));
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
@@ -571,6 +597,7 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
     TRYV(check_environment_exists(context, environment));
   context.outcome.set_created(!before);
   Application after = before.value_or(new_record<Application>(context, op.name()));
+  if (!op.update_only()) after.undeclared = false;
   if (op.has_team()) after.team = op.team();
   if (op.has_description()) after.description = op.description();
   if (op.has_parsers()) after.parsers = CommaListCodec::parse(op.parsers());
@@ -649,7 +676,7 @@ Result<> apply(ApplyContext& context, const log::PutCluster& op) {
                            fmt::format("{}/{}/{}", op.environment(), op.application(), op.name()));
   if (before && op.create_only()) return fail(errors::ClusterExists{.name = context.audit_target()});
   TRYV(check_environment_exists(context, op.environment()));
-  TRYV(check_application_name(context, op.application()));
+  TRYV(check_application_name(context, op.environment(), op.application()));
   context.outcome.set_created(!before);
   ConfigCluster after = before.value_or(new_cluster(context, op.environment(), op.application(), op.name()));
   if (op.has_description()) after.description = op.description();

@@ -72,6 +72,23 @@ class ApplyEnvironments : public StateTest {
   }
 };
 
+// Nodes that are upgraded one after the other must store the same for an application that is created meanwhile.
+TEST_F(ApplyEnvironments, AnApplicationIsUndeclaredOnlyOnceAllNodesAreUpgraded) {
+  file = directory.path() / "older.db";
+  reopen();
+  log::Command initialize = commands.initialize_cluster();
+  initialize.mutable_initialize_cluster()->set_version(kCommandVersion21 - 1);
+  run_ok(initialize);
+  run_ok(commands.publish("dev/older/default/a.yaml", "a: 1\n"));
+  run_ok(commands.raise_command_version(kCommandVersion21));
+  run_ok(commands.publish("dev/newer/default/a.yaml", "a: 1\n"));
+  log::Command strict = put_environment("prod", "");
+  strict.mutable_put_environment()->set_declared_applications_only(true);
+  run_ok(strict);
+  run_ok(commands.publish("prod/older/default/a.yaml", "a: 1\n"));
+  EXPECT_EQ(run(commands.publish("prod/newer/default/a.yaml", "a: 1\n")).reason(), "application_only_named");
+}
+
 TEST_F(ApplyEnvironments, KeepOmittedFieldsOfAnEnvironment) {
   auto look = commands.make_command();
   auto& op = *look.mutable_put_environment();

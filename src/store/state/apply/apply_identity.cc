@@ -283,7 +283,7 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
   if (!op.team().empty()) TRYV(check_team_exists(context, op.team()));
   if (op.delegated()) TRYV(check_delegated_key_quota(context));
   for (const std::string& application : op.applications())
-    TRYV(check_application_name(context, application));
+    TRYV(check_application_name(context, op.environment(), application));
   for (const std::string& application : op.applications())
     ensure_application(context, application);
   std::optional<std::int64_t> expires;
@@ -291,7 +291,7 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
   const bool secrets = op.role().empty() && !op.exclude_secrets();
   context.db.execute("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, ?, ?)",
                      op.id(), op.secret_hash(), op.description(), LineListCodec::write(op.applications()),
-                     op.environment(), LineListCodec::write(op.allowed_ips()), expires, context.command.actor(),
+                     op.environment(), LineListCodec::write(op.allowed_ips()), expires, context.find_responsible_user(),
                      context.command.time_ms(), context.get_or_assign_revision(), Blob{op.encrypted_text()},
                      op.role().empty() ? std::string("viewer") : op.role(), secrets, op.delegated(), op.name(),
                      !op.exclude_shared_secrets(), op.team());

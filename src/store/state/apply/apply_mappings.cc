@@ -159,7 +159,7 @@ Result<> apply(ApplyContext& context, const log::PutMapping& op) {
   context.set_audit_action(AuditAction::mapping_put, fmt::format("{}/{}", op.kind(), op.name()));
   TRY(const NameMappingKind kind, parse_mapping_kind(op.kind()));
   if (kind == NameMappingKind::nacos_namespace) TRYV(check_environment_exists(context, op.target()));
-  if (kind == NameMappingKind::nacos_group) TRYV(check_application_name(context, op.target()));
+  if (kind == NameMappingKind::nacos_group) TRYV(check_application_name(context, "", op.target()));
   const auto before = find_mapping_target(context.db, op.kind(), op.name());
   if (before == op.target()) return context.accept_as_no_op();
   if (!before && context.db.query_uint("SELECT count(*) FROM name_mapping") >= kMaxNameMappings)

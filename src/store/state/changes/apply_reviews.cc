@@ -136,6 +136,8 @@ Result<std::set<ConfigAddress>> plan_edits(ApplyContext& context, const log::Put
     edit.approvals.clear();
   if (op.is_rebase()) return replaced;
   add_author(context.db, change, context.command.actor());
+  for (const std::string& user : op.commit_authors())
+    add_author(context.db, change, user);
   const auto is_rolled_back = [](const Edit& edit) { return edit.rolled_back_from != 0; };
   change.kind = std::ranges::all_of(change.edits, is_rolled_back) ? ChangeKind::rollback : ChangeKind::publish;
   change.pipeline = context.command.pipeline();
@@ -219,7 +221,14 @@ Result<Change> begin_put(ApplyContext& context, const log::PutChange& op) {
                 .created_at = context.now()};
   context.set_audit_action(AuditAction::change_open, change.scope() + "/");
   TRYV(check_environment_exists(context, change.environment));
-  TRYV(check_application_name(context, change.application));
+  // Another run of the same commit has come first. The proposer then finds its change.
+  if (context.command.has_commit_condition()) {
+    for (const Change& other : load_active_changes(context.db, change.environment, change.application)) {
+      if (other.state == ChangeState::open && other.pipeline == context.command.pipeline())
+        return context.reject_as_outdated(errors::ChangeWasUpdated{.number = other.number});
+    }
+  }
+  TRYV(check_application_name(context, change.environment, change.application));
   return change;
 }
 
@@ -336,6 +345,11 @@ Result<> apply(ApplyContext& context, const log::PutChange& op) {
   }
   if (op.copied_from() != 0) TRYV(add_authors_of_source(context.db, op.copied_from(), change));
   TRYV(plan_reviewers(context, op, change));
+  if (op.skip_unchanged() && op.number() != 0 && replaced.empty() && op.supersedes().empty() &&
+      change.reviewers == before.reviewers) {
+    report_change(context, before);
+    return {};
+  }
 
   if (op.number() == 0) {
     change.number = allocate_change_number(context);

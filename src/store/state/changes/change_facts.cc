@@ -6,6 +6,8 @@
 
 #include "store/state/changes/approvals.h"
 #include "store/state/changes/change_rows.h"
+#include "store/state/changes/quick_rollback.h"
+#include "store/state/queries/queries_impl.h"
 
 namespace cc::state {
 namespace {
@@ -73,6 +75,17 @@ std::vector<std::string> count_approvals(Database& db, PolicyCache& policies, Ch
   return ignored;
 }
 
+Result<std::vector<Policy>> Queries::list_change_policies(const std::vector<Change>& changes) const {
+  return query([&](Database& db) -> Result<std::vector<Policy>> {
+    PolicyCache cache;
+    std::vector<Policy> policies;
+    policies.reserve(changes.size());
+    for (const Change& change : changes)
+      policies.push_back(get_change_policy(db, cache, change));
+    return policies;
+  });
+}
+
 bool is_earlier_run(const Change& other, const Change& change) {
   return !change.pipeline.empty() && other.pipeline == change.pipeline && other.revision < change.revision;
 }
@@ -123,6 +136,7 @@ std::vector<NextAction> evaluate_next_actions(Database& db, PolicyCache& policie
   const ChangeNumber blocks_publish = find_blocker(change, in_progress);
   blocked_by = change.steps ? blocks_gray_release : blocks_publish;
   const Policy policy = get_change_policy(db, policies, change);
+  facts.is_quick_rollback = can_roll_back_quickly(db, policies, change);
   std::vector<NextAction> next;
   for (const ChangeAction action : list_sensible_actions(change, facts)) {
     facts.blocked_by = action == ChangeAction::target ? blocks_gray_release : blocked_by;

@@ -28,6 +28,7 @@ const Policy& PolicyCache::get_for_config(Database& database, const ConfigAddres
                                                                     owner_team);
   if (const auto it = shared_config_rules_.find(cache_key); it != shared_config_rules_.end()) return it->second;
   Policy rules = base_rules;
+  if (owner_team != known->second.team) rules.has_quick_rollback = false;
   std::set<std::string> done{known->second.team};
   for (const auto& [config, team] : owners) {
     if ((!owner_team.empty() && team != owner_team) || !done.insert(team).second) continue;
@@ -49,6 +50,7 @@ const Policy& PolicyCache::get_for_team(Database& database, const std::string& e
     const auto added = std::ranges::find(team_rules, environment, &TeamRules::environment);
     Policy& rules = rules_[environment][team];
     rules = added != team_rules.end() ? merge_team_rules(Policy{entry}, team, *added) : Policy{entry};
+    rules.has_quick_rollback = entry.allow_quick_rollback && added != team_rules.end() && added->quick_rollback;
     return rules;
   }
   return kNoRules;
@@ -71,9 +73,10 @@ std::vector<std::string> find_rules_weakened_by_transfer(const ApplyContext& con
   PolicyCache& cache = context.apply_state.policies;
   std::set<std::string> names;
   for (const Environment& entry : load_environments(context.db)) {
-    const std::vector<std::string> weakened =
-        find_weakened_rules(cache.get_for_team(context.db, entry.name, from_team),
-                            cache.get_for_team(context.db, entry.name, to_team), context.now());
+    const Policy& from = cache.get_for_team(context.db, entry.name, from_team);
+    const Policy& to = cache.get_for_team(context.db, entry.name, to_team);
+    const std::vector<std::string> weakened = find_weakened_rules(from, to, context.now());
+    if (to.has_quick_rollback && !from.has_quick_rollback) names.emplace("quick_rollback");
     names.insert(weakened.begin(), weakened.end());
   }
   return std::vector<std::string>(names.begin(), names.end());

@@ -23,6 +23,7 @@
 #include "store/state/changes/errors.h"
 #include "store/state/changes/followers.h"
 #include "store/state/changes/overlay_rows.h"
+#include "store/state/changes/quick_rollback.h"
 #include "store/state/changes/targeting.h"
 #include "store/state/changes/transitions.h"
 #include "store/state/changes/withholding.h"
@@ -49,6 +50,7 @@ struct PlannedChange {
   // For a rollback, the changes whose releases it replaces, and how many of each.
   std::map<ChangeNumber, std::uint64_t> undone{};
   std::chrono::milliseconds bake_time{0};
+  bool is_quick_rollback = false;
 };
 using Effect = PlannedChange::Effect;
 
@@ -114,7 +116,8 @@ Change make_new_change(ApplyContext& context, const PlannedChange& planned, cons
   const ChangeKind kind = is_rollback(context, planned)                          ? ChangeKind::rollback
                           : context.audit_action() == AuditAction::config_import ? ChangeKind::import
                                                                                  : ChangeKind::publish;
-  Change change = make_change(context, first.address, kind, commit.title);
+  Change change = make_change(context, first.address, kind,
+                              kind == ChangeKind::import && commit.migration.empty() ? first.comment : commit.title);
   change.owner = context.quota_owner();
   change.pipeline = context.command.pipeline();
   change.migration = commit.migration;
@@ -287,6 +290,7 @@ ChangeFacts collect_facts(ApplyContext& context, const PlannedChange& planned, c
                           std::span<const Change> in_progress) {
   ChangeFacts facts{
       .now = context.now(), .is_emergency = is_emergency(context), .from_compat_protocol = commit.from_compat_protocol};
+  facts.is_quick_rollback = planned.is_quick_rollback;
   facts.can_overrule_any_automatic_pause = !context.supports_command_version(kCommandVersion21);
   if (commit.stored) add_state_facts(context.db, *planned.change, in_progress, facts);
   if (!commit.stored) facts.blocked_by = find_blocker(*planned.change, in_progress);
@@ -401,7 +405,8 @@ void report_followers(ApplyContext& context, std::span<const Change> in_progress
 
 // Decides how the change takes effect, and which others end. Writes nothing.
 Result<> plan_change(ApplyContext& context, PlannedChange& planned, const Commit& commit) {
-  if (is_plain(context, planned, commit)) {
+  planned.is_quick_rollback = commit.failure == nullptr && needs_and_gets_quick_rollback(context, planned.plans);
+  if (!planned.is_quick_rollback && is_plain(context, planned, commit)) {
     for (const PlannedRelease* const plan : planned.plans) {
       if (!plan->unchanged) TRYV(check_change_allowed(context, plan->release.address));
     }
@@ -507,6 +512,7 @@ void find_undone_changes(ApplyContext& context, std::span<PlannedChange> changes
 void report_plan(ApplyContext& context, const PlannedChange& planned) {
   for (const Change& other : planned.superseded)
     context.outcome.add_superseded(other.number);
+  if (planned.is_quick_rollback) context.outcome.set_is_quick_rollback(true);
   if (planned.effect == Effect::publish) return;
   report_change(context, *planned.change, planned.blocked_by);
   if (planned.effect == Effect::start)
@@ -555,6 +561,8 @@ void write_release(ApplyContext& context, AuditAction action, PlannedRelease& pl
   const Release& release = *context.apply_state.pending_changes.events.back().release;
   if (plan.draft && !release.deleted)
     complete_promotions(context.db, release.address_text, plan.draft->revision, release.number);
+  if (!release.deleted && (action == AuditAction::config_import || !release.provenance_json.empty()))
+    complete_file_promotions(context.db, release.address_text, release.sha256, release.number);
   context.audit_change(release.deleted ? AuditAction::config_delete : action, release.address_text,
                        state::to_audit_json(plan.before), state::to_audit_json(release));
 }
@@ -712,7 +720,9 @@ void mark_rolled_back(ApplyContext& context, const UndoneChange& undone, const l
 ChangeNumber write_planned_change(ApplyContext& context, PlannedChange& planned, const Commit& commit) {
   ChangeNumber number = 0;
   if (planned.effect == Effect::publish && !commit.stored) {
+    context.is_writing_quick_rollback = planned.is_quick_rollback;
     number = write_releases(context, planned, context.audit_action(), commit.migration);
+    context.is_writing_quick_rollback = false;
   } else {
     Change& change = *planned.change;
     if (is_emergency(context)) change.emergency_reason = context.command.emergency_reason();

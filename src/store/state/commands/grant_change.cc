@@ -26,7 +26,7 @@ std::string grant_to_audit_json(const Grant& grant) {
 Result<> check_scope_exists(ApplyContext& context, const AccessScope& scope) {
   if (!scope.environment.empty()) TRYV(check_environment_exists(context, scope.environment));
   if (!scope.team.empty()) TRYV(check_team_exists(context, scope.team));
-  return check_application_name(context, scope.application);
+  return check_application_name(context, scope.environment, scope.application);
 }
 
 }  // namespace cc::state

@@ -20,6 +20,7 @@
 #include "model/changes/policy.h"
 #include "model/migration.h"
 #include "model/page.h"
+#include "model/pipeline_commit.h"
 #include "model/roles.h"
 #include "model/scopes.h"
 #include "model/subscription.h"
@@ -184,6 +185,11 @@ class Queries {
   Result<Revision> get_last_ci_sync_revision(const std::string& address) const;
   // Returns the pipeline that last published the config or found it equal to its file, since it was created, or "".
   Result<std::string> get_owning_pipeline(const std::string& address) const;
+  // Returns the commits of the pipelines of `repository`, in any directory, for the scopes that overlap `scope`.
+  Result<std::vector<PipelineCommit>> list_pipeline_commits(const std::string& repository,
+                                                            const std::string& scope) const;
+  // Returns the rules for each of the changes, which need only their scopes and the addresses of their edits.
+  Result<std::vector<Policy>> list_change_policies(const std::vector<Change>& changes) const;
   // Returns the last promotion of the whole config from the address `source` that `target_release` includes, and then
   // the later ones of selected keys. Those that a rollback or a deletion has undone do not count. Without one of the
   // whole config, a recent release that both configs had takes its place. Without that too, the result is empty.
@@ -273,6 +279,9 @@ class Queries {
   Result<RestoredBackup> get_restored_backup(Revision restore_revision) const;
 
   Result<std::vector<Environment>> list_environments() const;
+  // Returns the error with which the environment would refuse a new config of the application, if it is not declared.
+  Result<std::optional<Error>> find_declaration_error(const std::string& environment,
+                                                      const std::string& application) const;
   Result<Page<Application>> list_applications(
       const PageRequest& page, const std::function<bool(const std::string& name)>& visibility_filter = {}) const;
   // Fails with not_found if the application does not exist.

@@ -25,6 +25,14 @@ Result<std::vector<Environment>> Queries::list_environments() const {
   return query([](Database& db) -> Result<std::vector<Environment>> { return load_environments(db); });
 }
 
+Result<std::optional<Error>> Queries::find_declaration_error(const std::string& environment,
+                                                             const std::string& application) const {
+  return query([&](Database& db) -> Result<std::optional<Error>> {
+    const Result<> allowed = check_application_declared(db, environment, application);
+    return allowed ? std::optional<Error>() : std::optional<Error>(allowed.error());
+  });
+}
+
 Result<Page<Application>> Queries::list_applications(
     const PageRequest& page, const std::function<bool(const std::string& name)>& visibility_filter) const {
   TRY(const std::string after, decode_cursor(page, kApplicationCursor));

@@ -187,6 +187,7 @@ Result<> restrict_applications(ApplyContext& context, const AccessControlSnapsho
         found != snapshot.applications.end() ? found->second : Application{.team = application.team};
     log::PutApplication op;
     op.set_name(application.name);
+    op.set_update_only(true);  // so that it does not declare the application
     for (const std::string& environment : application.anonymous_read_environments) {
       if (std::ranges::count(earlier.anonymous_read_environments, environment) == 0)
         op.add_deny_anonymous_read(environment);

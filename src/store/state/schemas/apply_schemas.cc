@@ -147,7 +147,7 @@ Result<> apply(ApplyContext& context, const log::PutSchema& op) {
   const std::string environment(split_config_address(pattern).environment);
   if (!environment.contains('*')) TRYV(check_environment_exists(context, environment));
   const std::string application(pattern_application(pattern));
-  if (application != "*") TRYV(check_application_name(context, application));
+  if (application != "*") TRYV(check_application_name(context, environment, application));
   const auto before = find_schema(context.db, pattern);
   TRYV(check_schema_precondition(op.has_expected() ? &op.expected() : nullptr, pattern, before));
   if (before && before->content == op.content()) return context.accept_as_no_op();

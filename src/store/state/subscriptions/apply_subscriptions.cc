@@ -138,15 +138,16 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& op) {
         Blob{op.url()}, Blob{op.secret()}, op.team(), context.get_or_assign_revision(), op.name());
     // The new scope can be beyond the permissions of the owner.
     if (before->paused || before->receiver_address != op.url() || find_subscription(context.db, op.name())->paused)
-      context.db.execute("UPDATE subscription SET owner = ? WHERE name = ?", context.command.actor(), op.name());
+      context.db.execute("UPDATE subscription SET owner = ? WHERE name = ?", context.find_responsible_user(),
+                         op.name());
     return {};
   }
   remove_subscription(context.db, op.name());  // a deleted one that still sends its last messages
   context.db.execute("INSERT INTO subscription VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, 0, '', ?, ?)",
                      op.name(), op.environment(), op.application(), op.events(), op.receiver_type(), op.language(),
-                     op.include_values(), Blob{op.url()}, Blob{op.secret()}, context.command.actor(),
+                     op.include_values(), Blob{op.url()}, Blob{op.secret()}, context.find_responsible_user(),
                      context.command.time_ms(), context.get_or_assign_revision(), context.get_or_assign_revision(),
-                     context.apply_state.last_audit_id, context.command.actor(), op.team());
+                     context.apply_state.last_audit_id, context.find_responsible_user(), op.team());
   return {};
 }
 

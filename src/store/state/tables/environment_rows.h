@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/result.h"
 #include "model/types.h"
 #include "store/state/sqlite/database.h"
 
@@ -16,6 +17,8 @@ std::vector<Environment> load_environments(Database& db);
 std::vector<Application> load_applications(Database& db);
 bool application_exists(Database& db, const std::string& name);
 std::optional<Application> find_application(Database& db, const std::string& name);
+// Fails with permission_denied if the environment takes only declared applications, and so refuses this one.
+Result<> check_application_declared(Database& db, const std::string& environment, const std::string& name);
 // Calls `visitor` for the applications after this name, until it returns false.
 void for_each_application(Database& db, const std::string& after_name, const std::function<bool(Application)>& visitor);
 

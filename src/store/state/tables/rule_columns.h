@@ -41,6 +41,7 @@ struct StepsCodec {
 // Omits the column `team`, which callers supply separately.
 inline constexpr auto kTeamRulesTable = make_table<TeamRules>(
     "team_rule", column("environment", &TeamRules::environment), column("approvals", &TeamRules::approvals),
-    column<FreezeWindowsCodec>("freezes", &TeamRules::freezes), column<StepsCodec>("steps", &TeamRules::steps));
+    column<FreezeWindowsCodec>("freezes", &TeamRules::freezes), column<StepsCodec>("steps", &TeamRules::steps),
+    column("quick_rollback", &TeamRules::quick_rollback));
 
 }  // namespace cc::state

@@ -12,7 +12,7 @@ import { notifyError } from "../../../components/notify";
 import { useMessages } from "../../../i18n";
 import { FreezeEditor } from "../../settings/environments/FreezeEditor";
 import { RequiredSteps } from "../../settings/environments/RequiredSteps";
-import { ApprovalsSelect } from "../../settings/environments/Rules";
+import { ApprovalsSelect, QuickRollbackSwitch } from "../../settings/environments/Rules";
 import { TeamApplications } from "./TeamApplications";
 import { TeamGrants } from "./TeamGrants";
 import { TeamMembers } from "./TeamMembers";
@@ -40,7 +40,7 @@ function Rules({ team }: Props) {
   const t = useMessages(messages);
   const isTeamAdmin = useIsTeamAdmin();
   const environments = useQuery(environmentsQuery).data ?? [];
-  const row = (env: string) => {
+  const row = ({ name: env, allow_quick_rollback: isAllowed = false }: Schemas["Environment"]) => {
     const rules = team.rules.find((rule) => rule.environment === env);
     const target = { ...rules, name: t("team_in", { team: team.name, env }), team: { name: team.name, env } };
     const cells = isTeamAdmin(team.name, env)
@@ -48,8 +48,14 @@ function Rules({ team }: Props) {
           approvals: <ApprovalsSelect {...target} />,
           freezes: <FreezeEditor {...target} />,
           steps: <RequiredSteps {...target} />,
+          quick: <QuickRollbackSwitch {...target} checked={rules?.quick_rollback ?? false} isAllowed={isAllowed} />,
         }
-      : { approvals: rules?.approvals, freezes: rules?.freezes?.length, steps: rules?.steps && t("required") };
+      : {
+          approvals: rules?.approvals,
+          freezes: rules?.freezes?.length,
+          steps: rules?.steps && t("required"),
+          quick: rules?.quick_rollback && t(isAllowed ? "quick_on" : "quick_not_allowed"),
+        };
     return (
       <Table.Tr key={env}>
         <Table.Td>
@@ -58,6 +64,7 @@ function Rules({ team }: Props) {
         <Table.Td>{cells.approvals ?? "–"}</Table.Td>
         <Table.Td>{cells.freezes ?? "–"}</Table.Td>
         <Table.Td>{cells.steps ?? "–"}</Table.Td>
+        <Table.Td>{cells.quick ?? "–"}</Table.Td>
       </Table.Tr>
     );
   };
@@ -65,12 +72,12 @@ function Rules({ team }: Props) {
     <Table aria-label={t("rules")} layout="fixed" horizontalSpacing={4}>
       <Table.Thead>
         <Table.Tr>
-          {(["environment", "approvals", "freezes", "steps"] as const).map((id) => (
+          {(["environment", "approvals", "freezes", "steps", "quick"] as const).map((id) => (
             <Table.Th key={id}>{t(id)}</Table.Th>
           ))}
         </Table.Tr>
       </Table.Thead>
-      <Table.Tbody>{environments.map((environment) => row(environment.name))}</Table.Tbody>
+      <Table.Tbody>{environments.map(row)}</Table.Tbody>
     </Table>
   );
 }

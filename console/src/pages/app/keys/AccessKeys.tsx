@@ -5,7 +5,7 @@ import { IconKey, IconPlus } from "@tabler/icons-react";
 
 import { accessKeysQuery } from "../../../api/accessKeys";
 import { api, unwrap, type Schemas } from "../../../api/client";
-import { applicationsQuery, useCan } from "../../../api/authorization";
+import { applicationsQuery, useCan, useCanEverywhere } from "../../../api/authorization";
 import { ApplicationName } from "../../../components/ApplicationName";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { useNotifyDependents } from "../../../components/dependents";
@@ -17,6 +17,7 @@ import { useOneTimeSecrets } from "../../../components/OneTimeSecrets";
 import { RelativeTime } from "../../../components/RelativeTime";
 import { TeamScope } from "../../../components/ScopeSelect";
 import { useMessages } from "../../../i18n";
+import { NewAdminKeyDialog } from "./NewAdminKeyDialog";
 import { NewKeyDialog } from "./NewKeyDialog";
 import { NewKeySecrets } from "./NewKeySecrets";
 import { messages } from "./messages";
@@ -228,7 +229,9 @@ export default function AccessKeys({ app }: { app?: string }) {
   const [onlyToReplace, setOnlyToReplace] = useState(false);
   const ownTeam = useQuery(applicationsQuery).data?.find(({ name }) => name === app)?.team;
   const canCreate = useCan()("manage_keys", { application: app });
+  const canCreateAdminKey = useCanEverywhere()("manage_users") && app === undefined;
   const [isNew, setNew] = useState(false);
+  const [isNewAdminKey, setNewAdminKey] = useState(false);
   const { secrets, show, onDismiss } = useOneTimeSecrets();
   const all = keys.data?.filter(
     ({ applications, team }) =>
@@ -247,11 +250,18 @@ export default function AccessKeys({ app }: { app?: string }) {
         <Text size="sm" c="dimmed">
           {t(app === undefined ? "help_all" : "help")}
         </Text>
-        {canCreate && (
-          <Button leftSection={<IconPlus size={16} />} onClick={() => setNew(true)}>
-            {t("new")}
-          </Button>
-        )}
+        <Group gap="xs">
+          {canCreateAdminKey && (
+            <Button variant="default" onClick={() => setNewAdminKey(true)}>
+              {t("new_admin")}
+            </Button>
+          )}
+          {canCreate && (
+            <Button leftSection={<IconPlus size={16} />} onClick={() => setNew(true)}>
+              {t("new")}
+            </Button>
+          )}
+        </Group>
       </Group>
       {toReplace.length > 0 && (
         <Switch
@@ -276,6 +286,12 @@ export default function AccessKeys({ app }: { app?: string }) {
           label={t("show_revoked")}
           checked={showInactive}
           onChange={(event) => setShowInactive(event.currentTarget.checked)}
+        />
+      )}
+      {isNewAdminKey && (
+        <NewAdminKeyDialog
+          onClose={() => setNewAdminKey(false)}
+          onCreated={(id, value) => show({ id, title: t("once"), value })}
         />
       )}
       {isNew && (

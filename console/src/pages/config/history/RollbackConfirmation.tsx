@@ -34,11 +34,6 @@ export function RollbackConfirmation({ address, live, target, onClose }: Props) 
   const can = useCan();
   const { rollBack, propose, refetchAll } = useRollback(address);
   const { env, app } = address;
-  const { mode, setMode, notes, alternatives } = usePublishMode(
-    [address],
-    true,
-    can("edit_draft", { environment: env, application: app, config: address.name }),
-  );
   const [seen, setSeen] = useState(live.revision);
   const [comment, setComment] = useState("");
   const [busy, setBusy] = useState(false);
@@ -50,6 +45,12 @@ export function RollbackConfirmation({ address, live, target, onClose }: Props) 
     keep_passwords: keepPasswords,
   });
   const preview = useQuery({ ...query, queryKey: [...query.queryKey, live.revision], retry: false });
+  const { mode, setMode, notes, alternatives } = usePublishMode(
+    [address],
+    true,
+    can("edit_draft", { environment: env, application: app, config: address.name }),
+    preview.data?.quick,
+  );
   // With the current passwords, the result is not the earlier release: only the preview knows it.
   const keepsAny = Boolean(preview.data?.kept_passwords);
   const passwords = !keepPasswords ? "old" : keepsAny ? "kept" : "same";

@@ -28,7 +28,7 @@ import { updateEnvironment } from "./mutations";
 import { CopyEnvironmentDialog } from "./CopyEnvironmentDialog";
 import { FreezeEditor } from "./FreezeEditor";
 import { RequiredSteps } from "./RequiredSteps";
-import { ApprovalsSelect, RefuseWarningsSwitch } from "./Rules";
+import { ApprovalsSelect, DeclaredOnlySwitch, QuickRollbackSwitch, RefuseWarningsSwitch } from "./Rules";
 import { messages } from "./messages";
 
 type Environment = Schemas["Environment"];
@@ -260,6 +260,13 @@ export default function Environments() {
       hideOnMobile: true,
       cell: (environment) => <RefuseWarningsSwitch {...environment} />,
     },
+    {
+      id: "declared",
+      title: t("declared"),
+      width: 96,
+      hideOnMobile: true,
+      cell: (environment) => <DeclaredOnlySwitch {...environment} />,
+    },
     { id: "approvals", title: t("approvals"), width: 112, cell: (environment) => <ApprovalsSelect {...environment} /> },
     {
       id: "steps",
@@ -269,6 +276,15 @@ export default function Environments() {
       cell: (environment) => <RequiredSteps {...environment} />,
     },
     { id: "freezes", title: t("freezes"), width: 112, cell: (environment) => <FreezeEditor {...environment} /> },
+    {
+      id: "quick",
+      title: t("quick"),
+      width: 96,
+      hideOnMobile: true,
+      cell: ({ name, allow_quick_rollback = false }) => (
+        <QuickRollbackSwitch name={name} checked={allow_quick_rollback} />
+      ),
+    },
     {
       id: "actions",
       title: t("actions"),
@@ -280,7 +296,7 @@ export default function Environments() {
   ];
   // Auditors come for the rules.
   const visible = columns.filter(
-    ({ id }) => canManage || ["name", "strict", "approvals", "steps", "freezes"].includes(id),
+    ({ id }) => canManage || ["name", "strict", "declared", "approvals", "steps", "freezes", "quick"].includes(id),
   );
   return (
     <>

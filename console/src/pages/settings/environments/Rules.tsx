@@ -48,34 +48,93 @@ export function ApprovalsSelect(target: RuleTarget) {
   );
 }
 
-export function RefuseWarningsSwitch({ name, refuse_warnings: refused = [] }: Environment) {
-  const t = useMessages(messages);
+interface RuleSwitchProps {
+  checked: boolean;
+  weakerValue: boolean; // switching to it is confirmed first
+  label: string;
+  title?: string;
+  description?: string | undefined;
+  question: string;
+  action: string;
+  onSave: (checked: boolean) => Promise<unknown>;
+}
+
+function RuleSwitch({ checked, weakerValue, label, title, description, question, action, onSave }: RuleSwitchProps) {
   const [isConfirming, setConfirming] = useState(false);
   const close = () => setConfirming(false);
-  const save = useMutation({
-    mutationFn: (body: Schemas["EnvironmentChange"]) => updateEnvironment(name, body),
-    onError: notifyError,
-    onSettled: close,
-  });
+  const save = useMutation({ mutationFn: onSave, onError: notifyError, onSettled: close });
   return (
     <ConfirmPopover
       opened={isConfirming}
       onClose={close}
-      message={t("warnings_question", { name })}
-      confirmLabel={t("warnings_action")}
-      onConfirm={() => save.mutate({ refuse_warnings: [] })}
+      message={question}
+      confirmLabel={action}
+      onConfirm={() => save.mutate(weakerValue)}
       isLoading={save.isPending}
     >
       <div>
         <Switch
-          checked={refused.length > 0}
-          aria-label={t("strict_of", { name })}
-          title={refused.join(", ")}
+          checked={checked}
+          aria-label={label}
+          title={title}
+          description={description}
           onChange={(event) =>
-            event.currentTarget.checked ? save.mutate({ refuse_warnings: ["all"] }) : setConfirming(true)
+            event.currentTarget.checked === weakerValue ? setConfirming(true) : save.mutate(!weakerValue)
           }
         />
       </div>
     </ConfirmPopover>
+  );
+}
+
+export function RefuseWarningsSwitch({ name, refuse_warnings: refused = [] }: Environment) {
+  const t = useMessages(messages);
+  return (
+    <RuleSwitch
+      checked={refused.length > 0}
+      weakerValue={false}
+      label={t("strict_of", { name })}
+      title={refused.join(", ")}
+      question={t("warnings_question", { name })}
+      action={t("warnings_action")}
+      onSave={(checked) => updateEnvironment(name, { refuse_warnings: checked ? ["all"] : [] })}
+    />
+  );
+}
+
+export function DeclaredOnlySwitch({ name, declared_applications_only: checked = false }: Environment) {
+  const t = useMessages(messages);
+  return (
+    <RuleSwitch
+      checked={checked}
+      weakerValue={false}
+      label={t("declared_of", { name })}
+      question={t("declared_question", { name })}
+      action={t("declared_action")}
+      onSave={(declared_applications_only) => updateEnvironment(name, { declared_applications_only })}
+    />
+  );
+}
+
+// For an environment, it allows the rule. For a team, it is the rule, which has no effect unless `isAllowed`.
+export function QuickRollbackSwitch({
+  checked,
+  isAllowed = true,
+  ...target
+}: RuleTarget & { checked: boolean; isAllowed?: boolean }) {
+  const t = useMessages(messages);
+  const { name, team } = target;
+  return (
+    <RuleSwitch
+      checked={checked}
+      weakerValue
+      label={t("quick_of", { name })}
+      description={checked && !isAllowed ? t("quick_not_allowed") : undefined}
+      question={t(team ? "quick_team_question" : "quick_question", { name })}
+      action={t("quick_action")}
+      onSave={(value) =>
+        team ? updateRules(target, { quick_rollback: value }) : updateEnvironment(name, { allow_quick_rollback: value })
+      }
+    />
   );
 }

@@ -30,7 +30,8 @@ Task<Result<Page<EnvironmentResponse>>> list_environments(ServiceContext& servic
                                              .approvals = status.approvals,
                                              .steps = status.steps,
                                              .frozen_until = status.frozen_until,
-                                             .frozen_reason = status.frozen_reason});
+                                             .frozen_reason = status.frozen_reason,
+                                             .quick_rollback = entry.rules.has_quick_rollback});
     }
   }
   co_return response;
