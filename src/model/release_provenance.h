@@ -23,10 +23,16 @@ ReleaseProvenance sanitize_provenance(ReleaseProvenance provenance);
 std::string serialize_provenance(const ReleaseProvenance& provenance);
 ReleaseProvenance parse_provenance(const std::string& text);  // Malformed input yields empty fields.
 
+// As log::Command::CommitCondition. There is no condition if `hash` is empty.
+struct CommitCondition {
+  std::string scope{}, reach{}, hash{};
+};
+
 // The metadata that a pipeline sends in the X-Config-Pipeline header.
 struct CiPipelineRun {
   ReleaseProvenance provenance{};
-  bool force = false;  // Allows the pipeline to undo changes that people made.
+  bool force = false;                  // Allows the pipeline to undo changes that people made.
+  CommitCondition commit_condition{};  // Set by an import, and not part of the header.
 };
 inline constexpr const char* kCiPipelineHeader = "X-Config-Pipeline";
 // The header has the form "repository=…&commit=…&run=…&force=false". Both functions sanitize the source, and parsing

@@ -26,6 +26,7 @@
 #include "cli/option_validators.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
+#include "cli/team_filter.h"
 #include "cli/terminal.h"
 #include "contract/identity/login.h"
 #include "model/formats.h"
@@ -257,12 +258,13 @@ std::string format_progress_cell(const ChangeResponse& change) {
 }
 
 Result<> list_changes(Session& session, const ChangeOptions& options) {
-  contract::ListChangesRequest filter{.author = options.author, .waiting = options.waiting};
+  contract::ListChangesRequest filter{.author = options.author, .team = options.page.team, .waiting = options.waiting};
   TRYV(set_change_scope(filter, options.scope));
   if (std::ranges::count(options.states, "all") == 0)
     filter.state = options.states.empty() ? "active,baking" : fmt::format("{}", fmt::join(options.states, ","));
   std::ranges::replace(filter.state, '-', '_');
   TRY(const auto changes, session.list_all(contract::kListChanges, filter, options.page));
+  if (changes.empty()) TRYV(TeamFilter::load(session, filter.team));
   if (changes.empty()) TRYV(validate_change_author(session, options.author));
   const auto to_row = [](const ChangeResponse& change) {
     return make_row(change.number, change.environment + "/" + change.application, change.title, change.edit_count,
@@ -603,6 +605,22 @@ void add_review_commands(CLI::App& group, Session& session, const std::shared_pt
   set_handler(*command, session, [&session, options] { return close_change(session, *options); });
 }
 
+void add_change_wait_command(CLI::App& group, Session& session, const std::shared_ptr<ChangeOptions>& options) {
+  auto wait = std::make_shared<ChangeWait>(ChangeWait{.includes_review = true, .follows_updates = true});
+  CLI::App* command =
+      add_numbered_command(group, "wait", "Wait until a change is published, through its review and steps", *options);
+  add_wait_timeout_option(*command, *wait);
+  command->footer(format_examples({"config-center change wait 12 --timeout 1h"}));
+  set_handler(*command, session, [&session, options, wait]() -> Result<> {
+    TRY(const auto change, session.call(contract::kReadChange, {.number = options->number, .brief = true}));
+    std::vector<contract::ChangeStatus> statuses{contract::ChangeStatus{.number = change.number}};
+    TRY(const PublishedEdits published, wait_for_changes(session, statuses, change.state_revision, *wait));
+    const auto& result = published.changes.front();
+    return session.print(result.json,
+                         tr("change {} ({}/{}) is published\n", result.number, result.environment, result.application));
+  });
+}
+
 void add_progress_commands(CLI::App& group, Session& session, const std::shared_ptr<ChangeOptions>& options) {
   CLI::App* command = add_numbered_command(
       group, "publish", "Publish a change: now or at a given time, to all instances or to some", *options);
@@ -698,6 +716,7 @@ void add_change_command(CLI::App& root, Session& session) {
       ->type_name("STATE");
   command->add_option("--author", options->author, "Only those opened by this user")->type_name("USER");
   command->add_flag("--waiting", options->waiting, "Only those awaiting your review or sent back to you");
+  add_team_option(*command, options->page.team);
   add_pagination_options(*command, options->page);
   command->footer(format_examples({"config-center change list", "config-center change list --waiting",
                                    "config-center change list prod/shop --state all"}));
@@ -731,6 +750,7 @@ void add_change_command(CLI::App& root, Session& session) {
 
   add_review_commands(*group, session, options);
   add_progress_commands(*group, session, options);
+  add_change_wait_command(*group, session, options);
 }
 
 }  // namespace cc::cli

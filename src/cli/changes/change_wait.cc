@@ -11,9 +11,11 @@
 #include <fmt/format.h>
 
 #include "base/text/table.h"
+#include "base/text/text.h"
 #include "cli/changes/change_format.h"
 #include "cli/deferred_signals.h"
 #include "cli/i18n.h"
+#include "cli/option_validators.h"
 #include "cli/table_output.h"
 
 namespace cc::cli {
@@ -26,6 +28,8 @@ struct AwaitedChange {
   contract::ChangeStatus* status;
   api_client::ParsedResponse<contract::ChangeResponse> latest{};
   bool has_settled = false;
+  Revision first_revision = 0;  // Change::revision when the wait began.
+  bool was_updated = false;
   std::string last_line{};
 
   void show(const std::string& line) {
@@ -39,6 +43,13 @@ bool goes_on_by_itself(const contract::ChangeResponse& change) {
   if (change.state == ChangeState::open) return !change.publisher.empty() && !change.publish_at;
   return is_in_progress(change.state) && change.state != ChangeState::paused && change.steps &&
          change.steps->then_publish;
+}
+
+// Returns true if the change can still be published as it is, once people have decided.
+bool waits_for_people(const contract::ChangeResponse& change) {
+  if (change.state != ChangeState::open) return change.state == ChangeState::rolling_out;
+  return !change.sent_back && change.problem.empty() &&
+         std::ranges::none_of(change.edits, &contract::EditResponse::outdated);
 }
 
 // "10% of all instances: 2 of 20 instances (2 applied)"
@@ -74,6 +85,7 @@ std::string describe_unpublished_outcome(const contract::ChangeResponse& change)
     case ChangeState::closed:
       return tr("change {} was closed, and was not published", number);
     default:
+      if (change.sent_back) return tr("change {0} was sent back; to see why: config-center change show {0}", number);
       if (!change.problem.empty()) {
         return tr("change {0} could not be published: {1}\nto see it: config-center change show {0}", number,
                   format_problem(change));
@@ -99,26 +111,35 @@ bool is_retryable_poll_error(const Error& error) {
 }
 
 // A node that lacks `revision` does not know the change yet.
-Result<> poll_change(Session& session, AwaitedChange& change, Revision revision, bool is_brief) {
+Result<> poll_change(Session& session, AwaitedChange& change, Revision revision, const ChangeWait& wait,
+                     bool is_brief) {
   TRY(change.latest, session.call(contract::kReadChange, {.number = change.status->number, .brief = is_brief},
                                   {.min_revision = std::to_string(std::max(revision, change.latest.state_revision))}));
   const contract::ChangeResponse& latest = change.latest;
   if (is_brief && latest.state == ChangeState::published && latest.edits.size() < latest.edit_count)
-    return poll_change(session, change, revision, false);  // The numbers of all releases are needed.
+    return poll_change(session, change, revision, wait, false);  // The numbers of all releases are needed.
   change.status->state = latest.state;
   change.status->blocked_by = latest.blocked_by;
-  change.has_settled = !goes_on_by_itself(latest);
+  if (change.first_revision == 0) change.first_revision = latest.revision;
+  change.was_updated = wait.includes_review && !wait.follows_updates && latest.revision != change.first_revision;
+  change.has_settled =
+      change.was_updated || !(goes_on_by_itself(latest) || (wait.includes_review && waits_for_people(latest)));
   return {};
 }
 
-Result<> poll_until_settled(Session& session, std::vector<AwaitedChange>& awaited, Revision revision) {
+// Also succeeds if the timeout ends the wait.
+Result<> poll_until_settled(Session& session, std::vector<AwaitedChange>& awaited, Revision revision,
+                            const ChangeWait& wait) {
+  const SteadyTime start = steady_now();
+  const auto is_over = [&] { return wait.timeout.count() != 0 && steady_now() - start >= wait.timeout; };
   const DeferredSignals signals;
   for (SteadyTime last_response_at = steady_now(); DeferredSignals::pending_signal() == 0;
        std::this_thread::sleep_for(kChangePollInterval)) {
     for (AwaitedChange& change : awaited) {
       if (change.has_settled) continue;
-      if (auto polled = poll_change(session, change, revision, true); !polled) {
-        if (!is_retryable_poll_error(polled.error()) || steady_now() - last_response_at > kChangeOutageTimeout)
+      if (auto polled = poll_change(session, change, revision, wait, true); !polled) {
+        if (!is_retryable_poll_error(polled.error()) || steady_now() - last_response_at > kChangeOutageTimeout ||
+            is_over())
           return fail(std::move(polled).error().with_advice("\n" + format_background_hint(awaited)));
         change.show(tr("no server is responding; retrying"));
         break;
@@ -126,7 +147,7 @@ Result<> poll_until_settled(Session& session, std::vector<AwaitedChange>& awaite
       last_response_at = steady_now();
       if (!change.has_settled || awaited.size() > 1) change.show(describe_change_progress(change.latest));
     }
-    if (std::ranges::all_of(awaited, &AwaitedChange::has_settled)) return {};
+    if (std::ranges::all_of(awaited, &AwaitedChange::has_settled) || is_over()) return {};
   }
   // The signal takes effect at the return.
   fmt::print(stderr, "{}\n", format_background_hint(awaited));
@@ -139,15 +160,28 @@ void add_no_wait_flag(CLI::App& command, Session& session) {
   command.add_flag("--no-wait", session.no_wait, "Do not wait for the rollout in an environment that requires steps");
 }
 
+CLI::Option* add_wait_timeout_option(CLI::App& command, ChangeWait& wait) {
+  const OptionValidator is_duration = [](const std::string& text) {
+    const auto duration = parse_duration(text);
+    return duration && duration->count() > 0 ? std::string() : tr("use a duration such as 90s, 30m or 2h");
+  };
+  const auto set = [&wait](const std::string& text) { wait.timeout = parse_duration(text).value_or(wait.timeout); };
+  return command.add_option_function<std::string>("--timeout", set, "Fail after waiting this long; the change goes on")
+      ->check(is_duration)
+      ->type_name("DURATION");
+}
+
 Result<PublishedEdits> wait_for_changes(Session& session, std::vector<contract::ChangeStatus>& changes,
-                                        Revision revision) {
+                                        Revision revision, const ChangeWait& wait) {
   std::vector<AwaitedChange> awaited;
   for (contract::ChangeStatus& status : changes) {
-    if (!session.no_wait && status.number != 0 && !is_under_review(status)) awaited.push_back({.status = &status});
+    if (wait.applications && !wait.applications->contains(status.application)) continue;
+    if (!session.no_wait && status.number != 0 && (wait.includes_review || !is_under_review(status)))
+      awaited.push_back({.status = &status});
   }
   PublishedEdits published;
   if (awaited.empty()) return published;
-  TRYV(poll_until_settled(session, awaited, revision));
+  TRYV(poll_until_settled(session, awaited, revision, wait));
 
   std::vector<std::string> failures;
   boost::json::array outcomes;
@@ -155,6 +189,18 @@ Result<PublishedEdits> wait_for_changes(Session& session, std::vector<contract::
   for (const AwaitedChange& change : awaited) {
     const auto& latest = change.latest;
     outcomes.push_back(latest.json);
+    if (!change.has_settled) {
+      failures.push_back(
+          tr("change {0} is not published after {1} ({2}); to wait longer: config-center change wait {0}",
+             latest.number, format_duration(wait.timeout), describe_change_progress(latest)));
+      continue;
+    }
+    if (change.was_updated) {
+      failures.push_back(
+          tr("change {0} got other edits before it was published; to see them: config-center change show {0}",
+             latest.number));
+      continue;
+    }
     if (latest.state != ChangeState::published) {
       failures.push_back(describe_unpublished_outcome(latest));
       is_stopped = is_stopped || (latest.state != ChangeState::open && latest.state != ChangeState::closed);

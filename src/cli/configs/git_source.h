@@ -2,8 +2,11 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <string>
+#include <vector>
 
+#include "contract/configs/commit_history.h"
 #include "model/release_provenance.h"
 
 namespace cc::cli {
@@ -25,6 +28,16 @@ std::string find_path_in_checkout(const std::filesystem::path& directory);
 // Returns the subject and author of `commit` from the repository of `path`, as in "Raise the limit (Li Wei)". Without
 // Git it returns the subject that the CI system states, or "".
 std::string describe_commit(const std::filesystem::path& path, const std::string& commit);
+
+// Returns `commit` and its latest ancestors, with the files that they touch in `directory`, as configs below `scope`.
+// Without Git it returns what GitLab CI states about the commit, or else no commits. Runs Git a fixed number of times.
+contract::CommitHistory read_commit_history(const std::filesystem::path& directory, const std::string& commit,
+                                            const std::string& scope);
+
+// Returns the files in `directory`, relative to it, that differ from the last commit that HEAD shares with `revision`.
+// Returns nullopt if Git does not know that commit, or does not track the directory.
+std::optional<std::vector<std::string>> list_files_changed_since(const std::filesystem::path& directory,
+                                                                 const std::string& revision);
 
 // Returns the Session::pipeline_header for a command that is also used interactively: "" outside CI. `file` may be
 // empty.

@@ -14,12 +14,6 @@ namespace {
 
 constexpr std::size_t kMaxListedWarnings = 20;
 
-std::string localize_warning(const contract::LintWarning& warning) {
-  if (const auto& known = warning.localized_message)
-    return localize_error(error_from_fields(Code::invalid_argument, known->reason, known->values, warning.message));
-  return warning.message;
-}
-
 std::string message_without_position(const contract::ValidationProblem& problem) {
   Error error = to_error(problem);
   if (!error.is<errors::SyntaxError>()) return problem.reason;
@@ -67,6 +61,12 @@ void warn_about_overlay(Session& session, const std::string& address, ChangeNumb
 }
 
 }  // namespace
+
+std::string localize_warning(const contract::LintWarning& warning) {
+  if (const auto& known = warning.localized_message)
+    return localize_error(error_from_fields(Code::invalid_argument, known->reason, known->values, warning.message));
+  return warning.message;
+}
 
 void report_warnings(Session& session, const std::string& address, const std::vector<contract::LintWarning>& warnings) {
   WarningReporter reporter(session);

@@ -7,6 +7,9 @@
 
 namespace cc::cli {
 
+// Returns the message of the warning in the reader's language.
+std::string localize_warning(const contract::LintWarning& warning);
+
 // Adds warnings to the notices after the command's output, with their lines. `address` names the config or the schema.
 void report_warnings(Session& session, const std::string& address, const std::vector<contract::LintWarning>& warnings);
 // Reports the warnings and the gray releases of each published config.

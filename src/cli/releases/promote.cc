@@ -16,6 +16,7 @@
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
+#include "cli/releases/promotion_files.h"
 #include "cli/releases/stale_drafts.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
@@ -32,7 +33,7 @@ using contract::PromotionOutcome;
 using contract::PromotionResponse;
 
 struct PromoteOptions {
-  std::string from, to;
+  std::string from, to, into;
   ReviewOptions review;
   std::vector<std::string> configs, keys, take, keep, set, unset;
   bool take_conflicts = false, force = false, diff = false, prune = false;
@@ -47,7 +48,8 @@ Result<contract::PromotionRequest> build_promotion_request(const PromoteOptions&
                                   .keep_keys = options.keep,
                                   .takes_conflicts = options.take_conflicts,
                                   .force = options.force,
-                                  .with_diff = options.diff};
+                                  .with_diff = options.diff,
+                                  .as_files = !options.into.empty()};
   for (const std::string& assignment : options.set) {
     const std::size_t equals = assignment.find('=');
     if (equals == std::string::npos || equals == 0) return usage_error(tr("--set {}: use KEY=VALUE", assignment));
@@ -308,7 +310,8 @@ bool report_other_drafts(Session& session, const PromoteOptions& options, const 
 }
 
 Result<> print_promotion(Session& session, const PromoteOptions& options,
-                         const api_client::ParsedResponse<PromotionResponse>& promotion) {
+                         const api_client::ParsedResponse<PromotionResponse>& promotion,
+                         const std::string& written_files = {}) {
   const std::vector<PromotedConfig>& configs = promotion.configs;
   for (const PromotedConfig& config : configs) {
     report_warnings(session, config.address.to_string(), config.warnings);
@@ -320,7 +323,7 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
   warn_about_changes_in_progress(session, options, promotion);
   const bool saved = promotion.saved, proposes = options.review.is_set();
   const bool is_reviewed = saved && !proposes && needs_review(session, options.to, configs).value_or(false);
-  const bool has_others = !session.dry_run && report_other_drafts(session, options, promotion);
+  const bool has_others = !session.dry_run && options.into.empty() && report_other_drafts(session, options, promotion);
   return session.print(promotion.json, [&] {
     TextTable table({tr("CONFIG"), tr("KEY"), options.to, tr("PROMOTED"), tr("REASON")});
     const PromotionCounts counts = add_promotion_rows(table, configs, options);
@@ -334,15 +337,16 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
       out += tr("missing value in {}: {}: {} (--set {}=VALUE, or --take {})\n", options.to, missing.config,
                 escape_for_terminal(missing.key), key, key);
     }
-    out += saved ? tr_plural(counts.changed, "{} config changed, {} unchanged", "{} configs changed, {} unchanged",
-                             counts.changed, counts.unchanged)
-                 : tr_plural(counts.changed, "{} config would change, {} unchanged",
-                             "{} configs would change, {} unchanged", counts.changed, counts.unchanged);
+    out += saved || !written_files.empty()
+               ? tr_plural(counts.changed, "{} config changed, {} unchanged", "{} configs changed, {} unchanged",
+                           counts.changed, counts.unchanged)
+               : tr_plural(counts.changed, "{} config would change, {} unchanged",
+                           "{} configs would change, {} unchanged", counts.changed, counts.unchanged);
     out += '\n';
     if (counts.deleted != 0)
       out +=
           tr_plural(counts.deleted, "{} config is to be deleted\n", "{} configs are to be deleted\n", counts.deleted);
-    if (!saved) return session.dry_run ? out + tr("nothing was saved\n") : out;
+    if (!saved) return session.dry_run ? out + tr("nothing was saved\n") : out + written_files;
     out += tr("saved as drafts in {}, revision {}\n", options.to, promotion.revision);
     return proposes ? out : out + format_next_steps(options, configs, has_others, is_reviewed);
   });
@@ -405,8 +409,29 @@ Result<> promote_for_review(Session& session, const PromoteOptions& options, con
   return print_submitted_changes(session, changes);
 }
 
+// `planned` is the result of a dry run. The server notes the promotion, which counts once the files are applied.
+Result<> promote_into_directory(Session& session, const PromoteOptions& options, const contract::PromotionRequest& body,
+                                const PromotionResponse& planned) {
+  const PromotionDirectory directory{.path = options.into, .prune = options.prune, .force = options.force};
+  if (session.dry_run) {
+    TRYV(plan_promoted_files(session, directory, planned));
+    return {};
+  }
+  TRY(const auto result, session.call(contract::kPromoteConfigs, body));
+  TRY(const auto files, plan_promoted_files(session, directory, result));
+  TRYV(write_promoted_files(directory.path, files));
+  std::string written;
+  for (const PromotedFile& file : files) {
+    const std::string path = escape_for_terminal((directory.path / file.name).string());
+    written += file.content ? tr("wrote {}\n", path) : tr("deleted {}\n", path);
+  }
+  return print_promotion(session, options, result, written);
+}
+
 Result<> run_promote(Session& session, PromoteOptions options) {
   options.from = strip_trailing_slashes(options.from);
+  if (options.prune && !options.review.is_set() && options.into.empty())
+    return usage_error(tr("--prune requires --change-request or --into"));
   TRY(contract::PromotionRequest body, build_promotion_request(options));
   const bool proposes = options.review.is_set(), interactive = is_stdin_tty() && is_stderr_tty();
   api_client::ParsedResponse<PromotionResponse> planned{};
@@ -424,6 +449,7 @@ Result<> run_promote(Session& session, PromoteOptions options) {
     body.fingerprint = planned.fingerprint;
   }
   if (proposes) return promote_for_review(session, options, std::move(body), planned);
+  if (!options.into.empty()) return promote_into_directory(session, options, body, planned);
   if (session.dry_run) return {};
   TRY(const auto result, session.call(contract::kPromoteConfigs, body));
   return print_promotion(session, options, result);
@@ -460,16 +486,23 @@ void add_promote_command(CLI::App& root, Session& session) {
       ->type_name("KEY");
   command->add_flag("--take-conflicts", options->take_conflicts,
                     "Decide all other conflicts for the source; environment-specific keys keep their values");
-  command->add_flag("--force", options->force, "Replace drafts of other users, and your own that cannot be merged");
+  command->add_flag("--force", options->force,
+                    "Replace drafts of other users, your own that cannot be merged, or edited files");
   command->add_flag("--diff", options->diff, "Also show a text diff");
   CLI::Option* request = add_review_options(*command, options->review);
-  command->add_flag("--prune", options->prune, "With --change-request: delete configs that exist only in the target")
-      ->needs(request)
+  command
+      ->add_flag("--prune", options->prune,
+                 "With --change-request or --into: delete configs that exist only in the target")
       ->excludes("--key");
+  command
+      ->add_option("--into", options->into, "Write files into the target's directory in Git, instead of saving drafts")
+      ->excludes(request)
+      ->type_name("DIR");
   add_dry_run_flag(*command, session);
   command->footer(format_examples({
       "config-center promote staging/shop prod --dry-run",
       "config-center promote dev staging",
+      "config-center promote staging/shop prod --into ./prod",
       "config-center promote staging/shop prod --set spring.datasource.url=jdbc:mysql://db/shop",
       "config-center promote staging/shop prod --config application.yaml --key server.port 'pool.*'",
       "config-center promote staging/shop/application.yaml prod --diff",

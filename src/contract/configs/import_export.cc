@@ -29,7 +29,10 @@ RecordDescriptor describe_import_params(const FieldBuilder<ImportParams>& applic
           "Open a change with this title for each application instead of publishing, or update the caller's open one. "
           "A pipeline gets one without asking where approvals are required"),
       query_param<&ImportParams::reviewers>("reviewers",
-                                            "Who is asked to review the changes that are opened, separated by commas"));
+                                            "Who is asked to review the changes that are opened, separated by commas"),
+      query_param<&ImportParams::keep_going>(
+          "keep_going",
+          "Return refusals in refused_applications even if nothing else is imported, instead of failing"));
 }
 
 constexpr const char* kExportRevealDescription =
@@ -85,6 +88,11 @@ RecordDescriptor describe(TypeTag<ImportConflict> tag) {
                          member<&ImportConflict::error>("reason"));
 }
 
+RecordDescriptor describe(TypeTag<ImportRules> tag) {
+  return make_descriptor(tag, {}, member<&ImportRules::application>("application"),
+                         member<&ImportRules::approvals>("approvals"), member<&ImportRules::steps>("steps"));
+}
+
 RecordDescriptor describe(TypeTag<ImportResponse> tag) {
   using T = ImportResponse;
   return make_descriptor(
@@ -131,6 +139,8 @@ RecordDescriptor describe(TypeTag<ImportResponse> tag) {
           "skipped_releases",
           "The number of earlier releases left out of the history: they are too large, have no timestamp or belong to "
           "a change in progress, or the caller does not administer their application")
+          .omit_empty(),
+      member<&T::rules>("rules", "Only in a dry run: the approvals and steps that the differing applications require")
           .omit_empty());
 }
 

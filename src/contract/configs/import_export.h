@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "contract/changes/change_status.h"
+#include "contract/changes/steps.h"
 #include "contract/configs/check.h"
 #include "contract/configs/publish_response.h"
 #include "contract/scopes/environments.h"
@@ -36,6 +37,7 @@ struct ImportParams {
   std::string directory{};  // of the files, relative to the root of their checkout
   std::string title{};      // opens a change for each application instead of publishing
   std::string reviewers{};  // of the changes that are opened, separated by commas
+  bool keep_going = false;  // refused applications are no error, even if nothing else is done
 };
 
 // The two requests differ in their paths.
@@ -72,6 +74,14 @@ struct ImportConflict {
 };
 RecordDescriptor describe(TypeTag<ImportConflict>);
 
+// The rules that the change of an application would have to follow.
+struct ImportRules {
+  std::string application;
+  std::uint32_t approvals = 0;
+  std::optional<StepsResponse> steps{};
+};
+RecordDescriptor describe(TypeTag<ImportRules>);
+
 struct ImportResponse {
   Revision revision = 0;
   std::vector<ImportedConfig> published;
@@ -87,6 +97,7 @@ struct ImportResponse {
   std::vector<ImportConflict> conflicts{};
   std::vector<std::string> other_sources{};
   std::uint64_t imported_history_count = 0, skipped_history_count = 0;
+  std::vector<ImportRules> rules{};
 };
 RecordDescriptor describe(TypeTag<ImportResponse>);
 

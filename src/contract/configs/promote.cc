@@ -74,6 +74,10 @@ RecordDescriptor describe(TypeTag<PromotionRequest> tag) {
           .omit_empty(),
       member<&T::force>("force", "Replace drafts of other users, and an own one that cannot be merged").omit_empty(),
       member<&T::with_diff>("diff", "Also return the differences of the texts").omit_empty(),
+      member<&T::as_files>("as_files",
+                           "Return the new contents instead of saving drafts, except those of secret configs. The "
+                           "promotion counts once they are imported as they are")
+          .omit_empty(),
       member<&T::changes>("changes",
                           "Also open a change with the drafts of each application. No drafts are saved if one would be "
                           "refused. With dry_run, they are only checked")
@@ -168,7 +172,9 @@ RecordDescriptor describe(TypeTag<PromotedConfig> tag) {
       member<&T::conflicts>("conflicts", "Nothing is saved until all are decided").omit_empty(),
       member<&T::draft>("draft", "The draft that existed in the target before the promotion"),
       member<&T::diff>("diff", "In unified format; absent for secret configs").omit_empty(),
-      member<&T::problem>("problem"), warnings_field<&T::warnings>());
+      member<&T::problem>("problem"), warnings_field<&T::warnings>(),
+      member<&T::content>("content", "With as_files: the new content"),
+      member<&T::format>("format", "With as_files: its format"));
 }
 
 RecordDescriptor describe(TypeTag<MissingPromotionValue> tag) {

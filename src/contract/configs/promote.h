@@ -36,6 +36,7 @@ struct PromotionRequest {
   bool takes_conflicts = false, force = false, with_diff = false;
   std::vector<PromotionChange> changes{};
   std::string fingerprint{};
+  bool as_files = false;
 };
 RecordDescriptor describe(TypeTag<PromotionRequest>);
 
@@ -105,6 +106,9 @@ struct PromotedConfig {
   std::string diff{};
   std::optional<ValidationFailure> problem{};
   std::vector<LintWarning> warnings{};
+  // With PromotionRequest::as_files, for a config that has changes and is not secret.
+  std::optional<std::string> content{};
+  std::optional<ConfigFormat> format{};
 
   // Whether the promotion saves a draft of it.
   bool has_changes() const {

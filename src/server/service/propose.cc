@@ -111,6 +111,7 @@ log::Outcome make_dry_run_outcome(const ServiceContext& services, const log::Com
   *outcome.mutable_dependents() = checked.dependents();
   *outcome.mutable_changes() = checked.changes();
   *outcome.mutable_superseded() = checked.superseded();
+  outcome.set_is_quick_rollback(checked.is_quick_rollback());
   *outcome.mutable_followers() = checked.followers();
   outcome.set_revision(services.view.revision());
   const auto add = [&](const log::ConfigAddress& key) { outcome.add_would_publish(from_proto(key).to_string()); };
@@ -146,6 +147,11 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
   if (ctx.ci_pipeline_run || !ctx.caller->workload_source.empty()) command.set_source(release_source_json(ctx));
   if (ctx.ci_pipeline_run) {
     command.set_pipeline(pipeline_name(ctx));
+    if (const CommitCondition& condition = ctx.ci_pipeline_run->commit_condition; !condition.hash.empty()) {
+      command.mutable_commit_condition()->set_scope(condition.scope);
+      command.mutable_commit_condition()->set_reach(condition.reach);
+      command.mutable_commit_condition()->set_hash(condition.hash);
+    }
     if (!command.pipeline().empty() && !command.put_change().edits().empty())
       command.mutable_put_change()->set_publish_when_approved(true);
   }

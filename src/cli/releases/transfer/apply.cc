@@ -1,9 +1,12 @@
 #include <algorithm>
+#include <cstdlib>
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <set>
 
 #include <CLI/CLI.hpp>
+#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/text/decode_text.h"
@@ -20,6 +23,7 @@
 #include "cli/releases/transfer/import_drafts.h"
 #include "cli/releases/transfer/import_flow.h"
 #include "cli/releases/transfer/import_target.h"
+#include "cli/releases/transfer/markdown_preview.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "contract/changes/changes.h"
@@ -28,6 +32,21 @@
 
 namespace cc::cli {
 namespace {
+
+constexpr int kApplyDifferencesStatus = 4;
+
+struct ApplyOptions : ImportOptions {
+  std::string since, after;
+  bool markdown = false, exit_code = false;
+};
+
+// Returns true for the applications that a run leaves as they are, whatever their files say.
+using LeftOutApplications = std::function<bool(const std::string& application)>;
+
+// `name` is relative to `scope`.
+std::string application_of_file(const AddressFilter& scope, std::string_view name) {
+  return scope.application.empty() ? std::string(name.substr(0, name.find('/'))) : scope.application;
+}
 
 bool is_zip(const std::string& from) {
   return from == "-" || from.ends_with(".zip");
@@ -86,9 +105,10 @@ bool is_unread(const ConfigTree& tree, std::string_view name) {
 }
 
 // Adds deleted files with the revisions of their export. So a config that another user has created since then is not
-// deleted.
-Result<> mark_pruned_configs(Session& session, const ImportOptions& options, const AddressFilter& scope,
-                             ConfigTree& tree) {
+// deleted. Returns the addresses of the published configs that the import will delete.
+Result<std::vector<std::string>> mark_pruned_configs(Session& session, const ImportOptions& options,
+                                                     const AddressFilter& scope, const LeftOutApplications& is_left_out,
+                                                     ConfigTree& tree) {
   std::set<std::string_view> files;
   for (const ZipEntry& entry : tree.entries)
     files.insert(entry.name);
@@ -100,6 +120,7 @@ Result<> mark_pruned_configs(Session& session, const ImportOptions& options, con
     const std::string name = address.substr(options.target_scope.size() + 1);
     if (files.contains(name) || is_unread(tree, name) || importers::matches_any_pattern(name, options.exclude_patterns))
       return false;
+    if (is_left_out(application_of_file(scope, name))) return false;
     // Skips hidden files, except for exported ones.
     if (!options.read_options.include_hidden && is_hidden_path(name) && tree.manifest.find(name) == nullptr)
       return false;
@@ -113,8 +134,10 @@ Result<> mark_pruned_configs(Session& session, const ImportOptions& options, con
   }
   if (!deleted.empty()) {
     if (!scope.cluster.empty()) removals = prefix_tree(scope.cluster, std::move(removals));
-    for (const std::string& kept : find_kept_removals(session, options, scope.environment, scope.application, removals))
-      std::erase(deleted, kept);
+    if (const auto preview = preview_import(session, options, scope.environment, scope.application, removals)) {
+      for (const std::string& kept : preview->not_deleted)
+        std::erase(deleted, kept);
+    }
   }
   // A reverted commit may have added a file that is not published yet. The server ignores the changes of others.
   TRY(const auto active,
@@ -125,6 +148,10 @@ Result<> mark_pruned_configs(Session& session, const ImportOptions& options, con
       if (edit.create) mark(edit.address.to_string());
     }
   }
+  return deleted;
+}
+
+Result<> confirm_pruning(Session& session, const ImportOptions& options, const std::vector<std::string>& deleted) {
   for (const std::string& address : deleted) {
     fmt::print(stderr, "{}",
                session.dry_run ? tr("would be deleted: {}\n", escape_for_terminal(address))
@@ -172,27 +199,117 @@ Result<> check_tree_undoes_nothing(Session& session, const ImportOptions& option
   return check_files_undo_nothing(session, options.target_scope, contents);
 }
 
-Result<> apply_tree(Session& session, ImportOptions options) {
-  TRYV(validate_apply_options(options));
-  if (options.target_scope.empty()) {
-    TRY(options.target_scope, default_target(options));
-  }
-  const bool is_dry_run = session.dry_run;
-  if (is_dry_run && !options.as_drafts) options.show_diff = true;
-  TRY(const AddressFilter scope, begin_import(session, options));
+// Tells the session and `options` which commits the files come from.
+void identify_commits(Session& session, ImportOptions& options) {
   const ReleaseProvenance provenance = detect_release_source(options.source_path);
   session.pipeline_header = format_ci_pipeline_header({.provenance = provenance, .force = options.force});
+  contract::CommitHistory history = read_commit_history(options.source_path, provenance.commit, options.target_scope);
+  history.keeps_comment = !options.message.empty();
+  if (!history.commits.empty()) options.history = std::make_shared<const contract::CommitHistory>(std::move(history));
   if (options.message.empty()) options.message = describe_commit(options.source_path, provenance.commit);
-  TRYV(refresh_base_revisions(session, options.source_path));
-  TRY(ConfigTree tree, read_tree(options, make_import_target(session, scope)));
-  report_tree_summary(tree);
-  if (tree.entries.empty()) return fail(Code::not_found, tr("there is nothing to import in {}", options.source_path));
-  if (options.as_drafts || options.review.is_set()) TRYV(check_no_new_nacos_encryption_keys(session, options, tree));
-  TRYV(check_tree_undoes_nothing(session, options, tree));
-  if (options.as_drafts) return import_as_drafts(session, options, tree, {});
+}
 
-  if (options.prune) TRYV(mark_pruned_configs(session, options, scope, tree));
-  TRY(ImportOutcome outcome, send_import(session, options, scope, std::move(tree)));
+std::set<std::string> find_differing_applications(const contract::ImportResponse& preview) {
+  std::set<std::string> applications;
+  for (const contract::ImportedConfig& config : preview.published) {
+    if (!config.unchanged) applications.emplace(split_config_address(config.address).application);
+  }
+  for (const std::string& address : preview.deleted)
+    applications.emplace(split_config_address(address).application);
+  return applications;
+}
+
+// For --since. Returns nullopt if all applications count.
+std::optional<std::set<std::string>> find_changed_applications(Session& session, const ApplyOptions& options,
+                                                               const AddressFilter& scope) {
+  const auto files = list_files_changed_since(options.source_path, options.since);
+  if (!files) {
+    session.add_notice(tr("Git cannot compare {} with {}, so all applications count", options.source_path,
+                          escape_for_terminal(options.since)));
+    return std::nullopt;
+  }
+  std::set<std::string> applications;
+  for (const std::string& file : *files) {
+    if (file == kExportManifestFileName) return std::nullopt;
+    applications.insert(application_of_file(scope, file));
+  }
+  return applications;
+}
+
+// For --after. Returns the applications whose files in that directory are not what is published.
+Result<std::set<std::string>> find_unfinished_applications(Session& session, const ApplyOptions& options) {
+  ImportOptions earlier;
+  earlier.source_path = options.after;
+  earlier.read_options = options.read_options;
+  earlier.exclude_patterns = options.exclude_patterns;
+  earlier.encodings = options.encodings;
+  earlier.format_overrides = options.format_overrides;
+  std::error_code error;
+  if (!std::filesystem::is_directory(options.after, error))
+    return usage_error(tr("--after {}: there is no such directory", options.after));
+  TRY(earlier.target_scope, default_target(earlier));
+  TRY(const AddressFilter scope, parse_import_scope(earlier.target_scope));
+  TRY(ConfigTree tree, read_tree(earlier, make_import_target(session, scope)));
+  if (options.prune) TRYV(mark_pruned_configs(session, earlier, scope, [](const std::string&) { return false; }, tree));
+  if (!scope.cluster.empty()) tree = prefix_tree(scope.cluster, std::move(tree));
+  TRY(const ImportResult preview,
+      preview_import(session, earlier, scope.environment, scope.application, std::move(tree)));
+  return find_differing_applications(preview);
+}
+
+// An access key is for one environment, so the earlier one may need another. A session takes its token from the
+// process's variables, and the command line has one thread.
+Result<std::set<std::string>> find_unfinished_with_own_token(Session& session, const ApplyOptions& options) {
+  const std::string token = getenv_or_empty("CONFIG_CENTER_AFTER_TOKEN"),
+                    usual = getenv_or_empty("CONFIG_CENTER_TOKEN");
+  if (token.empty()) return find_unfinished_applications(session, options);
+  Session earlier;
+  earlier.server_option = session.server_option;
+  earlier.tls_file_options = session.tls_file_options;
+  earlier.pipeline_header = session.pipeline_header;
+  ::setenv("CONFIG_CENTER_TOKEN", token.c_str(), 1);
+  auto unfinished = find_unfinished_applications(earlier, options);
+  ::setenv("CONFIG_CENTER_TOKEN", usual.c_str(), 1);
+  return unfinished;
+}
+
+// Takes the applications that --since and --after leave out from the tree, and marks what --prune deletes.
+Result<> select_applications(Session& session, ApplyOptions& options, const AddressFilter& scope, ConfigTree& tree) {
+  auto& changed = options.wait.applications;
+  if (!options.since.empty()) changed = find_changed_applications(session, options, scope);
+  std::set<std::string> unfinished;
+  if (!options.after.empty()) {
+    TRY(unfinished, find_unfinished_with_own_token(session, options));
+  }
+  for (const std::string& application : unfinished)
+    fmt::print(stderr, "{}\n",
+               tr("{} is left as it is, because its files in {} are not published", application, options.after));
+  // A real run applies all applications, so that it makes up for a job that was canceled.
+  const LeftOutApplications is_left_out = [&, is_preview = session.dry_run](const std::string& application) {
+    return unfinished.contains(application) || (is_preview && changed && !changed->contains(application));
+  };
+  std::erase_if(tree.entries,
+                [&](const ZipEntry& entry) { return is_left_out(application_of_file(scope, entry.name)); });
+  if (!options.prune) return {};
+  TRY(const auto deleted, mark_pruned_configs(session, options, scope, is_left_out, tree));
+  return confirm_pruning(session, options, deleted);
+}
+
+Result<> print_markdown(Session& session, const std::string& text) {
+  return session.print(boost::json::object{{"markdown", text}}, text);
+}
+
+// Sends the tree, prints the result, and returns the exit status. Sets `is_printed` before it prints that.
+Result<int> send_and_report(Session& session, const ApplyOptions& options, const AddressFilter& scope, ConfigTree tree,
+                            bool is_dry_run, bool& is_printed) {
+  const ConfigTree shown = options.markdown ? tree : ConfigTree{};
+  ImportOutcome outcome{.result = {}};
+  if (!tree.entries.empty() ||
+      std::ranges::any_of(tree.manifest.configs, [](const auto& config) { return config.second.removed; })) {
+    TRY(outcome, send_import(session, options, scope, std::move(tree)));
+  } else {
+    outcome.result.json = contract::to_json<contract::ImportResponse>(outcome.result);
+  }
   if (!session.dry_run) {
     // The configs are published, whether or not this safeguard works.
     (void)remember_applied_files(session, outcome.result);
@@ -201,13 +318,84 @@ Result<> apply_tree(Session& session, ImportOptions options) {
       session.add_notice(
           tr("{}: export again before you import this directory again", localize_error(recorded.error())));
   }
-  return finish_import(session, options, std::move(outcome), is_dry_run);
+  const bool has_drifted = options.exit_code && !find_differing_applications(outcome.result).empty();
+  const Result<> complete = check_nothing_refused(outcome.result, options, is_dry_run);
+  Result<> printed;
+  if (options.markdown) {
+    TRY(const std::string text, format_markdown_preview(session, options.target_scope, shown, outcome.result));
+    printed = print_markdown(session, text);
+  } else {
+    printed = finish_import(session, options, std::move(outcome), is_dry_run);
+  }
+  is_printed = true;
+  // A manual change is both a difference and a reason to refuse the files.
+  if (has_drifted && !complete) {
+    session.add_notice(escape_lines_for_terminal(localize_error(complete.error())));
+    return kApplyDifferencesStatus;
+  }
+  TRYV(printed);
+  TRYV(complete);
+  return has_drifted ? kApplyDifferencesStatus : 0;
+}
+
+Result<int> apply_tree(Session& session, ApplyOptions& options, bool& is_printed) {
+  TRYV(validate_apply_options(options));
+  if (options.target_scope.empty()) {
+    TRY(options.target_scope, default_target(options));
+  }
+  session.dry_run = session.dry_run || options.markdown || options.exit_code;
+  options.keep_going = options.markdown || !options.since.empty();
+  const bool is_dry_run = session.dry_run;
+  if (is_dry_run && !options.as_drafts && !options.markdown) options.show_diff = true;
+  TRY(const AddressFilter scope, begin_import(session, options));
+  identify_commits(session, options);
+  TRYV(refresh_base_revisions(session, options.source_path));
+  TRY(ConfigTree tree, read_tree(options, make_import_target(session, scope)));
+  report_tree_summary(tree);
+  if (tree.entries.empty()) return fail(Code::not_found, tr("there is nothing to import in {}", options.source_path));
+  if (options.as_drafts || options.review.is_set()) TRYV(check_no_new_nacos_encryption_keys(session, options, tree));
+  TRYV(check_tree_undoes_nothing(session, options, tree));
+  if (options.as_drafts) {
+    TRYV(import_as_drafts(session, options, tree, {}));
+    return 0;
+  }
+  TRYV(select_applications(session, options, scope, tree));
+  return send_and_report(session, options, scope, std::move(tree), is_dry_run, is_printed);
+}
+
+// A comment on a pull request must also say why there is no preview.
+Result<int> run_apply(Session& session, ApplyOptions options) {
+  bool is_printed = false;
+  Result<int> status = apply_tree(session, options, is_printed);
+  if (!status && options.markdown && !is_printed)
+    TRYV(print_markdown(session, format_markdown_failure(options.source_path, status.error())));
+  return status;
+}
+
+void add_pipeline_options(CLI::App& command, ApplyOptions& options) {
+  command.add_flag("--markdown", options.markdown, "Preview as Markdown, for a comment on a pull request")
+      ->excludes("--draft", "--diff");
+  command.add_flag("--exit-code", options.exit_code, "Preview, and exit with status 4 if there are differences")
+      ->excludes("--draft");
+  command
+      .add_option("--since", options.since,
+                  "Only applications changed since this commit are previewed, waited for, or can fail the run")
+      ->excludes("--draft")
+      ->type_name("COMMIT");
+  command
+      .add_option("--after", options.after, "Leave out applications whose files in this directory are not published")
+      ->excludes("--draft")
+      ->type_name("DIR");
+  command
+      .add_flag("--wait", options.wait.includes_review, "Wait until the changes are published, also for their reviews")
+      ->excludes("--no-wait", "--draft", "--by-application", "--in-parts");
+  add_wait_timeout_option(command, options.wait)->excludes("--no-wait");
 }
 
 }  // namespace
 
 void add_apply_command(CLI::App& root, Session& session) {
-  auto options = std::make_shared<ImportOptions>();
+  auto options = std::make_shared<ApplyOptions>();
   CLI::App* command =
       add_command(root, "apply", "Publish a directory or zip file; makes one change for each application");
   command->add_option("source", options->source_path, "Directory, .zip file, or - for a zip on standard input")
@@ -221,14 +409,17 @@ void add_apply_command(CLI::App& root, Session& session) {
   command->add_option("--encoding", options->encodings, "Encoding of files without a byte order mark; may be repeated")
       ->type_name("'*.properties=ISO-8859-1'");
   add_import_options(*command, session, *options);
+  add_pipeline_options(*command, *options);
   command->footer(format_examples({
       "config-center apply ./prod --dry-run                     shows the differences",
       "config-center apply ./prod --prune --yes                 in a pipeline",
+      "config-center apply ./prod --prune --markdown --since origin/main",
+      "config-center apply ./prod --prune --yes --after ./staging --wait --timeout 1h",
       "config-center apply ./prod --prune --change-request \"Release 2.1\"",
       "config-center apply ./configs --to dev                   layout: application/cluster/name",
       "config-center apply shop.zip --to dev/shop               layout: cluster/name",
   }));
-  set_handler(*command, session, [&session, options] { return apply_tree(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_apply(session, *options); });
 }
 
 }  // namespace cc::cli

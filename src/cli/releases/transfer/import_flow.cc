@@ -228,21 +228,12 @@ std::map<std::string, std::string> contents_by_address(const ImportOptions& opti
   return out;
 }
 
-// Fails if the import was not complete. The reason for each application has been printed.
-Result<> check_nothing_refused(const contract::ImportResponse& outcome, bool is_dry_run) {
-  if (is_dry_run && outcome.rejection) return fail(*outcome.rejection);
-  std::vector<std::string> scopes;
-  scopes.reserve(outcome.refused_applications.size());
-  for (const contract::ImportConflict& refused : outcome.refused_applications)
-    scopes.push_back(refused.address);
-  if (scopes.empty()) return {};
-  return fail(Code::conflict, tr("refused: {}; the other applications are not affected", format_list(scopes)));
-}
-
 }  // namespace
 
 void add_import_options(CLI::App& command, Session& session, ImportOptions& options) {
-  command.add_option("-m,--message", options.message, "Title of the changes; default: the commit's subject and author")
+  command
+      .add_option("-m,--message", options.message,
+                  "Title of the changes; default: the subjects and authors of their commits")
       ->type_name("TEXT");
   command.add_option("--include", options.read_options.include_glob, "Only files whose names match")
       ->type_name("'*.yml'");
@@ -324,9 +315,22 @@ Result<ImportOutcome> send_import(Session& session, const ImportOptions& options
   return outcome;
 }
 
+Result<> check_nothing_refused(const contract::ImportResponse& outcome, const ImportOptions& options, bool is_dry_run) {
+  if (is_dry_run && outcome.rejection) return fail(*outcome.rejection);
+  std::vector<std::string> scopes;
+  scopes.reserve(outcome.refused_applications.size());
+  for (const contract::ImportConflict& refused : outcome.refused_applications) {
+    const auto& relevant = options.wait.applications;
+    if (!relevant || relevant->contains(refused.address.substr(refused.address.find('/') + 1)))
+      scopes.push_back(refused.address);
+  }
+  if (scopes.empty()) return {};
+  return fail(Code::conflict, tr("refused: {}; the other applications are not affected", format_list(scopes)));
+}
+
 Result<> finish_import(Session& session, const ImportOptions& options, ImportOutcome outcome, bool is_dry_run,
                        const OriginalNamesByPath& sources, const std::string& verification) {
-  Result<> complete = check_nothing_refused(outcome.result, is_dry_run);
+  Result<> complete = check_nothing_refused(outcome.result, options, is_dry_run);
   TRYV(print_import_result(session, std::move(outcome.result), options, sources, outcome.diff, verification));
   return complete;
 }

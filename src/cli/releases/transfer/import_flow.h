@@ -28,6 +28,8 @@ struct ImportOutcome {
 // Imports the tree into `scope`, and prints warnings.
 Result<ImportOutcome> send_import(Session& session, const ImportOptions& options, const AddressFilter& scope,
                                   ConfigTree tree);
+// Fails if the import was not complete. The reason for each application has been printed.
+Result<> check_nothing_refused(const contract::ImportResponse& outcome, const ImportOptions& options, bool is_dry_run);
 // Prints the result, followed by `verification`. Fails if the import was not complete. `is_dry_run` is --dry-run
 // without --diff, which only shows differences.
 Result<> finish_import(Session& session, const ImportOptions& options, ImportOutcome outcome, bool is_dry_run,

@@ -54,11 +54,30 @@ Error append_file_errors(Error error) {
   return std::move(error).with_advice(others);
 }
 
+// Returns the manifest with the history of the files below `prefix`.
+std::string serialize_manifest_with_history(const ExportManifest& manifest, contract::CommitHistory history,
+                                            const std::string& prefix) {
+  for (contract::GitCommit& commit : history.commits) {
+    std::erase_if(commit.files, [&](const contract::CommittedFile& file) { return !file.address.starts_with(prefix); });
+    if (!commit.files.empty() || &commit == &history.commits.front()) continue;
+    commit.subject.clear();
+    commit.authors.clear();
+  }
+  // The member follows the opening brace.
+  return serialize_manifest(manifest).insert(1, fmt::format(R"("{}": {},)", contract::kCommitHistoryMember,
+                                                            boost::json::serialize(contract::to_json(history))));
+}
+
 Result<ImportResult> send_zip(Session& session, const ImportOptions& options, const std::string& environment,
                               const std::string& application, ConfigTree& tree) {
   const std::size_t count = tree.entries.size();
-  if (!tree.manifest.empty())
+  if (options.history) {
+    const std::string prefix = environment + "/" + (application.empty() ? "" : application + "/");
+    tree.entries.push_back({std::string(kExportManifestFileName),
+                            serialize_manifest_with_history(tree.manifest, *options.history, prefix)});
+  } else if (!tree.manifest.empty()) {
     tree.entries.push_back({std::string(kExportManifestFileName), serialize_manifest(tree.manifest)});
+  }
   auto encoded = write_zip(tree.entries);
   tree.entries.resize(count);
   TRY(std::string zip, std::move(encoded));
@@ -74,7 +93,8 @@ Result<ImportResult> send_zip(Session& session, const ImportOptions& options, co
                               .part = options.is_part,
                               .directory = options.is_migration() ? "" : find_path_in_checkout(options.source_path),
                               .title = options.review.title,
-                              .reviewers = fmt::to_string(fmt::join(options.review.reviewers, ","))};
+                              .reviewers = fmt::to_string(fmt::join(options.review.reviewers, ",")),
+                              .keep_going = options.keep_going};
   http::ClientRequest request =
       application.empty() ? api_client::make_request(contract::kImportEnvironment, {std::move(body), session.dry_run})
                           : api_client::make_request(contract::kImportApplication, {std::move(body), session.dry_run});
@@ -98,7 +118,7 @@ Result<ImportResult> send_zip_and_wait(Session& session, const ImportOptions& op
   // The wait can end with a stop or a signal. After a success, this is done again, and an error is reported.
   if (!outcome.changes.empty() && !options.is_migration())
     static_cast<void>(record_imported_revisions(options.source_path, options.target_scope, outcome));
-  Result<> waited = wait_for_commit(session, outcome);
+  Result<> waited = wait_for_commit(session, outcome, options.wait);
   if (waited) return outcome;
   // The error is only about the changes that have failed.
   for (const contract::ImportedConfig& config : outcome.published) {
@@ -127,6 +147,7 @@ void merge_import_result(ImportResult& to, const contract::ImportResponse& from)
   append(to.superseded_changes, from.superseded_changes);
   append(to.refused_applications, from.refused_applications);
   append(to.not_deleted, from.not_deleted);
+  append(to.rules, from.rules);
   if (from.rejection) to.rejection = from.rejection;
   to.json = contract::to_json<contract::ImportResponse>(to);
 }
@@ -155,13 +176,12 @@ bool is_unpublished(const contract::ImportResponse& response, const std::string&
   });
 }
 
-std::vector<std::string> find_kept_removals(Session& session, const ImportOptions& options,
-                                            const std::string& environment, const std::string& application,
-                                            ConfigTree tree) {
+Result<ImportResult> preview_import(Session& session, const ImportOptions& options, const std::string& environment,
+                                    const std::string& application, ConfigTree tree) {
   const bool was_dry_run = std::exchange(session.dry_run, true);
-  const auto outcome = send_zip(session, options, environment, application, tree);
+  auto outcome = send_zip(session, options, environment, application, tree);
   session.dry_run = was_dry_run;
-  return outcome ? outcome->not_deleted : std::vector<std::string>();
+  return outcome;
 }
 
 Result<ImportResult> import_tree(Session& session, const ImportOptions& options, const std::string& environment,

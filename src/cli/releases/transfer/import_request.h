@@ -16,10 +16,9 @@ using ImportResult = api_client::ParsedResponse<contract::ImportResponse>;
 // Returns true if the application of this config has a change in the response that is not published.
 bool is_unpublished(const contract::ImportResponse& response, const std::string& address);
 
-// Returns the configs among the removals of `tree` that the server would not delete, or none if it cannot tell.
-std::vector<std::string> find_kept_removals(Session& session, const ImportOptions& options,
-                                            const std::string& environment, const std::string& application,
-                                            ConfigTree tree);
+// Returns the response to a dry run of the tree, and prints nothing.
+Result<ImportResult> preview_import(Session& session, const ImportOptions& options, const std::string& environment,
+                                    const std::string& application, ConfigTree tree);
 
 // Imports the tree, prints the applications that are refused, and waits for the changes that take steps. With
 // ImportOptions::allow_split, a tree that is too large for one request is sent in several, each with its own revision.

@@ -38,6 +38,9 @@ struct ChangeUpdate {
   std::vector<ChangeNumber> supersedes{};  // For a rollback, the gray releases that it also stops.
   ChangeNumber copied_from = 0;  // The authors of this change become authors too, and so cannot approve the copy.
   std::string gray_release{};    // As in contract::OpenChangeRequest.
+  // These two are as in log::PutChange, and need command version 4.
+  bool skip_unchanged = false;
+  std::vector<std::string> commit_authors{};
 };
 
 std::vector<ProposedEdit> to_proposed_edits(std::vector<contract::EditRequest> requests);

@@ -252,6 +252,8 @@ class ReviewDestination final : public Destination {
     payload.set_number(update_.number);
     payload.set_copied_from(update_.copied_from);
     payload.set_gray_release(update_.gray_release);
+    payload.set_skip_unchanged(update_.skip_unchanged);
+    payload.mutable_commit_authors()->Assign(update_.commit_authors.begin(), update_.commit_authors.end());
     if (update_.title) payload.set_title(*update_.title);
     if (update_.description) payload.set_description(*update_.description);
     if (update_.expected) to_proto(*update_.expected, *payload.mutable_expected());

@@ -19,6 +19,7 @@
 #include "server/service/promotion/environment_keys.h"
 #include "server/service/promotion/promotion_planner.h"
 #include "server/service/promotion/promotion_selection.h"
+#include "server/service/propose.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "server/service/writes/prepare_edit.h"
@@ -41,7 +42,7 @@ Result<> validate_promotion(const PromotionScope& from, const PromotionRequest& 
   return {};
 }
 
-// Saves the planned writes as drafts.
+// Saves the planned writes as drafts, or records that they go into files.
 class PromotionDestination final : public Destination {
  public:
   // The arguments must outlive it.
@@ -58,6 +59,16 @@ class PromotionDestination final : public Destination {
     log::Command command;
     log::PromoteConfigs& payload = *command.mutable_promote_configs();
     for (auto edit = edits.begin(); const PlannedPromotionWrite& planned : promotion_.planned_writes) {
+      if (request_.as_files) {
+        const PreparedEdit& result = *edit++;
+        if (result.is_secret) continue;
+        log::PromoteConfigs::File& file = *payload.add_files();
+        file.set_address(planned.edit.address.to_string());
+        file.set_sha256(result.check_result.sha256);
+        file.set_source_address(planned.source_address.to_string());
+        file.set_source_release(planned.source_release);
+        continue;
+      }
       log::PromoteConfigs::Item& item = *payload.add_configs();
       to_proto(services, std::move(*edit++), *item.mutable_draft());
       to_proto(ExpectedRevision(planned.draft_revision), *item.mutable_draft()->mutable_expected());
@@ -109,6 +120,19 @@ Task<Result<std::vector<PreparedEdit>>> prepare_promotion(ServiceContext& servic
       config.problem = contract::ValidationFailure{problem->second};
   }
   co_return prepared;
+}
+
+// Files end up in Git, so secret configs get none.
+void add_file_contents(const std::vector<PreparedEdit>& edits, PromotionResult& promotion) {
+  std::map<ConfigAddress, const PreparedEdit*> by_address;
+  for (const PreparedEdit& edit : edits)
+    by_address.emplace(edit.proposed->address, &edit);
+  for (PromotedConfig& config : promotion.configs) {
+    const auto found = by_address.find(config.address);
+    if (found == by_address.end() || found->second->is_secret) continue;
+    config.content = found->second->content;
+    config.format = found->second->format;
+  }
 }
 
 // For the fingerprint: the releases, drafts and patterns that a config's promotion is computed from. Omits contents,
@@ -262,6 +286,7 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
     if (is_per_config)
       CO_TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::config_promote, planned.target_address));
   }
+  if (request.as_files) target_state.drafts.clear();  // Files continue what is published.
   PromotionResult promotion;
   promotion.revision = services.view.revision();
   CO_TRYV(co_await run_on_worker(
@@ -301,6 +326,10 @@ Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const Re
   PromotionDestination destination(request, promotion);
   CO_TRY(std::vector<PreparedEdit> edits,
          co_await prepare_promotion(services, ctx, destination.options.edits, promotion));
+  if (request.as_files) {
+    CO_TRYV(require_command_version(services, state::kCommandVersion21, "this request"));
+    add_file_contents(edits, promotion);
+  }
   const auto ready = check_ready(ctx, promotion, request);
   if (!ready && ctx.dry_run) {
     promotion.rejection = ready.error();
@@ -310,7 +339,7 @@ Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const Re
   CO_TRYV(co_await check_promotion_changes(services, ctx, request, promotion));
   if (!promotion.planned_writes.empty() || !promotion.unchanged.empty()) {
     CO_TRY(const Submission done, co_await submit(services, ctx, std::move(edits), destination));
-    promotion.saved = !ctx.dry_run && !promotion.planned_writes.empty();
+    promotion.saved = !ctx.dry_run && !request.as_files && !promotion.planned_writes.empty();
     if (promotion.saved) {
       promotion.replayed = done.outcome.is_duplicate();
       promotion.revision = done.outcome.revision();

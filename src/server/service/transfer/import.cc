@@ -10,8 +10,11 @@
 #include "server/service/checks/warning_collector.h"
 #include "server/service/configs/pipeline_check.h"
 #include "server/service/run_on_worker.h"
+#include "server/service/transfer/commit_order.h"
+#include "server/service/transfer/commit_summary.h"
 #include "server/service/transfer/import_bundle.h"
 #include "server/service/transfer/import_plan.h"
+#include "server/service/transfer/import_preview.h"
 #include "server/service/transfer/import_run.h"
 #include "server/service/transfer/migration.h"
 #include "server/service/transfer/transfer_scope.h"
@@ -34,7 +37,12 @@ RequestContext make_import_context(RequestContext ctx, const ImportParams& param
 Result<> check_import_request(ServiceContext& services, const RequestContext& ctx, const ImportParams& params) {
   TRYV(validate_name(params.environment, "environment"));
   if (!params.application.empty()) TRYV(validate_name(params.application, "application"));
-  const Permission needed = ctx.dry_run || !params.title.empty() ? Permission::edit_draft : Permission::publish;
+  const bool proposes = !params.title.empty() || (!pipeline_name(ctx).empty() &&
+                                                  ctx.caller->has_permission_anywhere(
+                                                      Permission::edit_draft, params.environment, params.application));
+  const Permission needed = ctx.dry_run ? (params.migration ? Permission::edit_draft : Permission::read)
+                            : proposes  ? Permission::edit_draft
+                                        : Permission::publish;
   TRYV(authorize_in_any_scope(services, ctx, needed, AuditAction::config_import, params.environment, params.application,
                               import_export_address_prefix(params.environment, params.application)));
   return validate_text_field(services.limits, params.comment, "comment");
@@ -63,6 +71,9 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
                                           ImportParams params) {
   RequestContext ctx = make_import_context(original_ctx, params);
   CO_TRYV(check_import_request(services, ctx, params));
+  const bool is_reader = ctx.dry_run && !ctx.caller->has_permission_anywhere(Permission::edit_draft, params.environment,
+                                                                             params.application);
+  if (is_reader) ctx.caller = assume_publisher_role(*ctx.caller, Permission::read);
   CO_TRY(const WorkerSlot slot,
          WorkerSlot::acquire(services.import_queue_usage, kMaxConcurrentImports, ctx.quota_owner()));
   CO_TRY(ImportBundle bundle, co_await unpack_bundle(services, ctx, params));
@@ -73,17 +84,28 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
       bundle.files, [&](const ImportFile& file) { return bundle.manifest.find(file.name) != nullptr; });
   ImportResult result;
   result.ignored_files = std::move(bundle.ignored_files);
-  CO_TRY(const ImportPlan plan, co_await plan_import(services, ctx, params, std::move(bundle), result));
+  contract::CommitHistory history;
+  if (!params.migration && services.command_version >= state::kCommandVersion21) history = std::move(bundle.history);
+  CO_TRY(const CommitOrder order, co_await begin_commit(services, ctx, params, history));
+  CO_TRY(ImportPlan plan, co_await plan_import(services, ctx, params, std::move(bundle), is_reader, result));
+  if (!history.commits.empty()) {
+    CO_TRYV(co_await query_state(services, ctx, WorkKind::parse, [&](const state::Queries& queries) -> Result<> {
+      TRYV(find_outdated_applications(queries, order, plan));
+      return summarize_commits(queries, *ctx.caller, history, order.previous_commit, plan);
+    }));
+  }
   if (ctx.dry_run) {
     CO_TRYV(co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
       return check_import_export_scope_exists(queries, params.environment, "");
     }));
+    CO_TRYV(co_await add_import_rules(services, ctx, plan, result));
   }
   WarningsByAddress effects;
   if (!params.migration && !plan.export_conflict) {
     CO_TRY(effects, co_await check_effects(services, ctx, plan, is_export));
   }
   CO_TRYV(co_await run_import(services, ctx, params, plan, result));
+  if (is_reader) hide_open_changes(plan, result);
   for (PublishedConfig& config : result.published)
     std::ranges::move(effects[config.address], std::back_inserter(config.warnings));
   result.published.insert(result.published.end(), plan.masked.begin(), plan.masked.end());

@@ -36,6 +36,7 @@ struct ImportResult : PublishResult {
   std::vector<std::string> not_deleted{};
   std::set<std::string> other_migration_sources{};
   std::uint64_t imported_history_count = 0, omitted_history_count = 0;
+  std::vector<contract::ImportRules> rules{};
 };
 
 // Imports all files, and the removals in kExportManifestFileName, as one change for each application. An application
@@ -43,9 +44,12 @@ struct ImportResult : PublishResult {
 // approvals gets an open change if the caller is a pipeline, as all do with ImportParams::title. The others are
 // committed atomically. A pipeline removes only the configs that it owns (Queries::get_owning_pipeline()).
 //
-// A dry run only reports what would change. A file's format comes from the manifest, the published config or its name,
-// in that order. It is secret if the manifest or the published config says so. Unchanged configs, and secret ones whose
-// file is just kSecretMask, are left alone.
+// A pipeline's run for an older commit changes nothing (commit_order.h). It may open changes without the permission to
+// publish.
+//
+// A dry run only reports what would change, and needs only the permission to read (import_preview.h). A file's format
+// comes from the manifest, the published config or its name, in that order. It is secret if the manifest or the
+// published config says so. Unchanged configs, and secret ones whose file is just kSecretMask, are left alone.
 //
 // If the zip was exported from the same scope and cluster, its revisions are the bases of its files (export_bases.h).
 // An error message names the first invalid file. The details

@@ -1,5 +1,6 @@
 #include "server/service/transfer/import_bundle.h"
 
+#include <algorithm>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -7,10 +8,12 @@
 #include <boost/json.hpp>
 
 #include "base/crypto/crypto.h"
+#include "base/error_json.h"
 #include "base/text/decode_text.h"
 #include "base/text/text.h"
 #include "base/zip.h"
 #include "documents/import/third_party_export.h"
+#include "model/pipeline_commit.h"
 #include "server/service/configs/errors.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/transfer/transfer_scope.h"
@@ -30,6 +33,28 @@ Result<std::vector<ZipEntry>> unpack(const SizeLimits& limits, std::string_view 
     error.details_json = boost::json::serialize(boost::json::object{{"limit_bytes", limits.max_transfer_bytes}});
   }
   return fail(std::move(error));
+}
+
+Result<contract::CommitHistory> read_zipped_history(const std::vector<ZipEntry>& entries) {
+  constexpr std::size_t kMaxParents = 16, kMaxAuthors = 20;
+  const auto file = std::ranges::find(entries, kExportManifestFileName, &ZipEntry::name);
+  const boost::json::object manifest = parse_json_object_or_empty(file == entries.end() ? "{}" : file->content);
+  const boost::json::value* const member = manifest.if_contains(contract::kCommitHistoryMember);
+  if (member == nullptr) return contract::CommitHistory{};
+  TRY(auto history, contract::from_json<contract::CommitHistory>(*member, contract::DecodeMode::lenient,
+                                                                 contract::kCommitHistoryMember));
+  const auto truncate = [](auto& list, std::size_t size) { list.resize(std::min(list.size(), size)); };
+  const auto abbreviate = [](std::string& hash) {
+    hash = sanitize_provenance({.commit = abbreviate_commit(hash)}).commit;
+  };
+  truncate(history.commits, kMaxKnownCommits);
+  for (contract::GitCommit& commit : history.commits) {
+    truncate(commit.parents, kMaxParents);
+    truncate(commit.authors, kMaxAuthors);
+    abbreviate(commit.hash);
+    std::ranges::for_each(commit.parents, abbreviate);
+  }
+  return history;
 }
 
 void add_files(std::vector<ZipEntry> entries, const std::string& prefix, ImportBundle& bundle) {
@@ -71,6 +96,7 @@ Task<Result<ImportBundle>> unpack_bundle(ServiceContext& services, RequestContex
         ctx.previous_request_fingerprint += keyed_hash64(services.previous_jwt_secret + entry.name, entry.content);
     }
     ImportBundle bundle;
+    TRY(bundle.history, read_zipped_history(entries));
     TRY(bundle.manifest, extract_manifest(entries));
     bundle.ignored_files = remove_os_metadata_files(entries, bundle.manifest);
     TRYV(convert_third_party_export(entries, bundle.manifest, target));

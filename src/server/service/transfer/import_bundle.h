@@ -6,6 +6,7 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "contract/configs/commit_history.h"
 #include "contract/configs/import_export.h"
 #include "documents/import/export_manifest.h"
 #include "server/service/context.h"
@@ -16,6 +17,7 @@ namespace cc::service {
 struct ImportBundle {
   std::vector<ImportFile> files{};  // They have only their names, addresses and texts.
   ExportManifest manifest{};
+  contract::CommitHistory history{};   // Its hashes are abbreviated. It has no commits if the zip names none.
   std::size_t invalid_name_count = 0;  // These files are not in `files`.
   ImportErrors file_errors{};
   std::vector<std::string> ignored_files{};  // As in ImportResult.

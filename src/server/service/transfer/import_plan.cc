@@ -128,7 +128,7 @@ class ImportPlanner {
         prefix_(import_export_address_prefix(params.environment, params.application)),
         pipeline_(pipeline_name(ctx)) {}
 
-  Task<Result<ImportPlan>> plan() {
+  Task<Result<ImportPlan>> plan(bool is_reader) {
     plan_.options = {.edits = {.force = params_.force, .accepts_published = true},
                      .action = AuditAction::config_import,
                      .wants_warnings = false};
@@ -138,6 +138,7 @@ class ImportPlanner {
     CO_TRY(plan_.active,
            co_await query_state(services_, ctx_, WorkKind::sql_query, &state::Queries::list_active_changes,
                                 params_.environment, params_.application));
+    if (is_reader) std::erase_if(plan_.active, [](const Change& change) { return change.state == ChangeState::open; });
     add_removed(services_, ctx_, prefix_, bundle_.manifest, plan_.active, plan_.files, result_);
     if (plan_.files.empty() && bundle_.invalid_name_count == 0) co_return fail(errors::ImportWithoutFiles{});
     CO_TRYV(co_await complete_edits());
@@ -201,10 +202,14 @@ class ImportPlanner {
 
   Result<> authorize_files() {
     // Opening changes needs only the permission to edit drafts, and so does a dry run, which may precede that.
-    const Destination::Options options{.action = AuditAction::config_import,
-                                       .is_proposal = ctx_.dry_run || !params_.title.empty()};
-    for (const ImportFile& file : plan_.files)
-      TRYV(authorize_edit(services_, ctx_, file.edit, options));
+    for (const ImportFile& file : plan_.files) {
+      const bool only_proposes = !pipeline_.empty() &&
+                                 !ctx_.caller->has_permission(file.permission(), file.edit.address) &&
+                                 ctx_.caller->has_permission(Permission::edit_draft, file.edit.address);
+      TRYV(authorize_edit(services_, ctx_, file.edit,
+                          {.action = AuditAction::config_import,
+                           .is_proposal = ctx_.dry_run || !params_.title.empty() || only_proposes}));
+    }
     plan_.masked = take_masked(plan_.files);
     // The response shows whether a file matches the secret, which counts as revealing it.
     for (const ImportFile& file : plan_.files) {
@@ -277,9 +282,9 @@ class ImportPlanner {
 }  // namespace
 
 Task<Result<ImportPlan>> plan_import(ServiceContext& services, const RequestContext& ctx, const ImportParams& params,
-                                     ImportBundle bundle, ImportResult& result) {
+                                     ImportBundle bundle, bool is_reader, ImportResult& result) {
   ImportPlanner planner(services, ctx, params, bundle, result);
-  co_return co_await planner.plan();
+  co_return co_await planner.plan(is_reader);
 }
 
 }  // namespace cc::service

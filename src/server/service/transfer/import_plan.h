@@ -1,7 +1,11 @@
 // Turns the files of an import into prepared edits, and finds what stands in their way.
 #pragma once
 
+#include <cstddef>
+#include <map>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "base/async/task.h"
@@ -15,6 +19,14 @@
 
 namespace cc::service {
 
+inline constexpr std::size_t kMaxDerivedTitleBytes = 190;
+
+// What the commits that have touched an application say about its change.
+struct CommitSummary {
+  std::string title{};              // Replaces the import's comment, unless it is empty.
+  std::set<std::string> authors{};  // The users who wrote them.
+};
+
 // Do not copy it or add files, because each file points into itself.
 struct ImportPlan {
   Destination::Options options{};
@@ -23,10 +35,13 @@ struct ImportPlan {
   std::vector<PublishedConfig> masked{};      // Secret configs whose file is only the mask. They are not in `files`.
   std::optional<Error> export_conflict{};     // As from check_export_conflicts().
   std::optional<Error> migration_conflict{};  // Only in a dry run, which shows the rest of the plan too.
+  // These two are by application. The first has those that a newer commit has reached, with the reason for a refusal.
+  std::map<std::string, Error> outdated_applications{};
+  std::map<std::string, CommitSummary> commits{};
 };
 
-// Authorizes the edits. Adds what it skips or finds to `result`.
+// Authorizes the edits. Adds what it skips or finds to `result`. For a reader, it does not look at open changes.
 Task<Result<ImportPlan>> plan_import(ServiceContext& services, const RequestContext& ctx, const ImportParams& params,
-                                     ImportBundle bundle, ImportResult& result);
+                                     ImportBundle bundle, bool is_reader, ImportResult& result);
 
 }  // namespace cc::service

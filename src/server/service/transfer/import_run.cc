@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <map>
 #include <set>
 #include <string>
@@ -18,20 +19,20 @@
 #include "server/service/configs/errors.h"
 #include "server/service/configs/pipeline_check.h"
 #include "server/service/secrets/content_encryption.h"
+#include "server/service/transfer/import_preview.h"
+#include "store/state/apply/errors.h"
 #include "store/state/errors.h"
 
 namespace cc::service {
 namespace {
-
-constexpr std::size_t kMaxDerivedTitleBytes = 190;
 
 using ImportFiles = std::vector<const ImportFile*>;
 
 class ImportDestination final : public Destination {
  public:
   // The arguments must outlive it. It gets the edits of `files`.
-  ImportDestination(const Options& import_options, const ImportParams& params, const ImportFiles& files)
-      : Destination(import_options), params_(params), files_(files) {}
+  ImportDestination(const ImportPlan& plan, const ImportParams& params, const ImportFiles& files)
+      : Destination(plan.options), plan_(plan), params_(params), files_(files) {}
 
   Task<Result<log::Command>> make_command(ServiceContext& services, const RequestContext& ctx,
                                           std::vector<PreparedEdit> edits, WarningCollector&) override {
@@ -40,13 +41,18 @@ class ImportDestination final : public Destination {
     publishing.set_comment(params_.comment);
     publishing.set_action(std::string(to_string(AuditAction::config_import)));
     publishing.set_migration(params_.source);
-    for (auto edit = edits.begin(); const ImportFile* const file : files_)
-      to_proto(services, std::move(*edit++), *publishing.add_configs() = file->history);
+    for (auto edit = edits.begin(); const ImportFile* const file : files_) {
+      log::PublishConfigs::Item& item = *publishing.add_configs() = file->history;
+      to_proto(services, std::move(*edit++), item);
+      if (const auto commits = plan_.commits.find(file->edit.address.application); commits != plan_.commits.end())
+        item.set_comment(commits->second.title);
+    }
     enable_skip_unchanged(services, ctx, publishing);
     co_return command;
   }
 
  private:
+  const ImportPlan& plan_;
   const ImportParams& params_;
   const ImportFiles& files_;
 };
@@ -71,7 +77,8 @@ PublishedConfig preview_file(const ServiceContext& services, const identity::Cal
 
 // Whether an error concerns the state or the rules of one application, and not the input or the cluster.
 bool is_application_refusal(const Error& error) {
-  return (error.code == Code::conflict || error.code == Code::permission_denied) && !error.is<errors::Outdated>();
+  return (error.code == Code::conflict || error.code == Code::permission_denied) && !error.is<errors::Outdated>() &&
+         !error.is<errors::PipelineCommitIsOlder>();
 }
 
 class ImportRun {
@@ -82,6 +89,7 @@ class ImportRun {
       : services_(services),
         ctx_(ctx),
         params_(params),
+        plan_(plan),
         options_(plan.options),
         active_(plan.active),
         result_(result),
@@ -101,17 +109,19 @@ class ImportRun {
   }
 
   Task<Result<>> run() {
-    Result<> published;
-    if (params_.title.empty()) {
-      published = co_await publish(ctx_, files_);
-      if (!published && (params_.migration || !is_application_refusal(published.error()))) co_return published;
+    for (const auto& [application, cause] : plan_.outdated_applications)
+      leave_to_newer_commit(application, cause);
+    if (Result<> done = co_await submit_all(); !done) {
+      if (!done.error().is<errors::PipelineCommitIsOlder>()) co_return done;
+      // The run of a newer commit has begun meanwhile.
+      for (const auto& [application, files] : applications_) {
+        if (!is_submitted(application)) leave_to_newer_commit(application, done.error());
+      }
     }
-    if (!published || !params_.title.empty()) CO_TRYV(co_await run_by_application());
-    for (const Change& change : active_)
-      CO_TRYV(refuse_if_failed(change.application, co_await drop_outdated_edits(change)));
+    std::ranges::move(std::exchange(joined_, {}), std::back_inserter(result_.changes));
     const bool has_effect = !result_.changes.empty() || !result_.superseded.empty() ||
                             std::ranges::any_of(committed_, [&](const ImportFile* file) { return differs(*file); });
-    if (has_effect || refused_.empty()) co_return Result<>{};
+    if (has_effect || refused_.empty() || params_.keep_going) co_return Result<>{};
     Error first = refused_.begin()->second;
     ImportErrors all;
     for (const auto& [application, error] : refused_)
@@ -146,12 +156,75 @@ class ImportRun {
   }
 
  private:
-  enum class Decision : unsigned char { publish, review };
+  enum class Decision : unsigned char { publish, review, join };
 
   bool differs(const ImportFile& file) const { return !leaves_unchanged(*ctx_.caller, file); }
   std::string scope_of(const std::string& application) const { return params_.environment + "/" + application; }
   bool may_publish(const ImportFile& file) const {
     return ctx_.caller->has_permission(file.permission(), file.edit.address);
+  }
+
+  bool may_publish_all(const ImportFiles& files) const {
+    return std::ranges::all_of(files, [&](const ImportFile* file) { return may_publish(*file); });
+  }
+  bool any_differs(const ImportFiles& files) const {
+    return std::ranges::any_of(files, [&](const ImportFile* file) { return differs(*file); });
+  }
+  bool is_joined(const std::string& application) const {
+    return std::ranges::count(joined_, application, &contract::ChangeStatus::application) != 0;
+  }
+  bool is_submitted(const std::string& application) const {
+    return is_joined(application) ||
+           std::ranges::count(result_.changes, application, &contract::ChangeStatus::application) != 0 ||
+           std::ranges::any_of(committed_, [&](const ImportFile* file) {
+             return file->edit.address.application == application && differs(*file);
+           });
+  }
+
+  Task<Result<>> submit_all() {
+    ImportFiles current = files_;
+    std::erase_if(current, [&](const ImportFile* file) { return outdated_.contains(file->edit.address.application); });
+    bool is_done = false;
+    if (params_.title.empty() && may_publish_all(current)) {
+      const Result<> published = co_await publish(ctx_, current);
+      if (!published && (params_.migration || !is_application_refusal(published.error()))) co_return published;
+      is_done = published.has_value();
+    }
+    if (!is_done) CO_TRYV(co_await run_by_application());
+    for (const Change& change : active_)
+      CO_TRYV(refuse_if_failed(change.application, co_await drop_outdated_edits(change)));
+    co_return Result<>{};
+  }
+
+  // Whether the change has the file. It is false for a secret, because the answer would confirm a guess.
+  bool has_file(const Change& change, const ImportFile& file) const {
+    const Edit* const edit = change.find_edit(file.edit.address);
+    if (edit == nullptr || edit->remove != file.is_removal()) return false;
+    if (edit->remove) return true;
+    if (edit->masked || file.is_secret() || edit->format != file.format()) return false;
+    if (edit->sha256 == file.prepared.check_result.sha256) return true;
+    log::PutChange::Edit stored;  // An edit under review has only the checksum of its encrypted content.
+    to_proto(services_, file.prepared, stored);
+    return edit->md5 == stored.md5();
+  }
+
+  // Keeps all commands from the application. That is no refusal if its files are published, or on their way.
+  void leave_to_newer_commit(const std::string& application, const Error& cause) {
+    const ImportFiles& files = applications_.at(application);
+    if (!outdated_.insert(application).second || !any_differs(files)) return;
+    const auto carrier = std::ranges::find_if(active_, [&](const Change& change) {
+      return change.application == application && change.pipeline == pipeline_ &&
+             std::ranges::all_of(files,
+                                 [&](const ImportFile* file) { return !differs(*file) || has_file(change, *file); });
+    });
+    if (carrier == active_.end()) {
+      refused_.emplace(application, cause);
+    } else {
+      joined_.push_back({.number = carrier->number,
+                         .environment = carrier->environment,
+                         .application = application,
+                         .state = carrier->state});
+    }
   }
 
   // The context for a further command of this request.
@@ -173,7 +246,7 @@ class ImportRun {
     edits.reserve(files.size());
     for (const ImportFile* const file : files)
       edits.push_back(file->prepared);
-    ImportDestination destination(options_, params_, files);
+    ImportDestination destination(plan_, params_, files);
     co_return co_await submit(services_, ctx, std::move(edits), destination);
   }
 
@@ -204,21 +277,24 @@ class ImportRun {
     std::erase_if(result_.published, [&](const PublishedConfig& item) { return removed.contains(item.address); });
   }
 
-  Task<Result<Decision>> decide(const std::string& application, const ImportFiles& files) const {
+  Task<Result<Decision>> decide(const std::string& application, const ImportFiles& files) {
+    // A pipeline that runs again must not ask for a second review of the change that it is rolling out.
+    const auto is_own = [&](const Change& change) {
+      return change.application == application && change.pipeline == pipeline_ && is_in_progress(change.state);
+    };
+    if (!params_.title.empty() && (pipeline_.empty() || std::ranges::none_of(active_, is_own)))
+      co_return Decision::review;
     RequestContext dry = context_for("", true);
-    if (!params_.title.empty()) {
-      // A pipeline that runs again must not ask for a second review of the change that it is rolling out.
-      const auto is_own = [&](const Change& change) {
-        return change.application == application && change.pipeline == pipeline_ && is_in_progress(change.state);
-      };
-      if (pipeline_.empty() || std::ranges::none_of(active_, is_own) ||
-          !std::ranges::all_of(files, [&](const ImportFile* file) { return may_publish(*file); }))
-        co_return Decision::review;
-      const auto checked = co_await submit_files(dry, files);
-      const bool joins = checked && checked->outcome.changes_size() == 1 && checked->outcome.changes(0).number() != 0;
-      co_return joins ? Decision::publish : Decision::review;
-    }
+    const auto forbidden = std::ranges::find_if(files, [&](const ImportFile* file) { return !may_publish(*file); });
+    if (forbidden != files.end()) dry.caller = assume_publisher_role(*dry.caller, Permission::edit_draft);
     const auto checked = co_await submit_files(dry, files);
+    if (checked && checked->outcome.changes_size() == 1 && checked->outcome.changes(0).number() != 0) {
+      if (forbidden == files.end()) co_return Decision::publish;
+      std::ranges::move(to_change_statuses(checked->outcome), std::back_inserter(joined_));
+      co_return Decision::join;
+    }
+    if (!params_.title.empty()) co_return Decision::review;
+    if (checked && forbidden != files.end()) CO_TRYV(authorize_edit(services_, ctx_, (*forbidden)->edit, options_));
     if (checked) co_return Decision::publish;
     if (pipeline_.empty() || params_.part) co_return fail(checked.error());
     Error cause = checked.error();
@@ -233,10 +309,14 @@ class ImportRun {
 
   Task<Result<>> run_by_application() {
     ImportFiles direct;
-    std::vector<std::string> reviewed;
+    std::vector<std::string> reviewed, reverted;
     for (const auto& [application, files] : applications_) {
-      Result<Decision> decision = params_.title.empty() ? Decision::publish : Decision::review;
-      if (std::ranges::any_of(files, [&](const ImportFile* file) { return differs(*file); })) {
+      if (outdated_.contains(application)) continue;
+      Result<Decision> decision =
+          params_.title.empty() && may_publish_all(files) ? Decision::publish : Decision::review;
+      if (!any_differs(files)) {
+        if (!may_publish_all(files)) reverted.push_back(application);
+      } else {
         decision = co_await decide(application, files);
         if (decision == Decision::review) {
           const auto checked = co_await put_change(services_, context_for("", true), make_update(application));
@@ -264,6 +344,20 @@ class ImportRun {
     CO_TRYV(co_await publish(context_for("publish"), direct));
     for (const std::string& application : reviewed)
       CO_TRYV(refuse_if_failed(application, co_await open_for_review(application)));
+    for (const std::string& application : reverted)
+      CO_TRYV(refuse_if_failed(application, co_await stop_superseded(application)));
+    co_return Result<>{};
+  }
+
+  // A pipeline that may not publish can still take back its own rollout, as it does by asking for another review.
+  Task<Result<>> stop_superseded(const std::string& application) {
+    for (const Change* const change : find_superseded(application)) {
+      RequestContext ctx = context_for("stop/" + std::to_string(change->number));
+      ctx.caller = assume_publisher_role(*ctx.caller, Permission::edit_draft);
+      contract::StopChangeRequest stop{.number = change->number, .comment = params_.comment};
+      if (!ctx.dry_run) CO_TRYV(co_await stop_change(services_, ctx, std::move(stop)));
+      result_.superseded.push_back(change->number);
+    }
     co_return Result<>{};
   }
 
@@ -327,18 +421,26 @@ class ImportRun {
   ChangeUpdate make_update(const std::string& application) const {
     ChangeUpdate update;
     std::vector<std::string> reviewers;
+    std::string comment = params_.comment;
+    bool renames = false;
     for (const Change& change : active_) {
       if (change.application != application || !is_own_open_change(change)) continue;
       update = {.number = change.number, .edits = keep_other_edits(change)};
       reviewers = change.reviewers;
+      renames = !params_.title.empty() && params_.title != change.title;
+    }
+    update.skip_unchanged = !pipeline_.empty() && !renames && services_.command_version >= state::kCommandVersion21;
+    if (const auto commits = plan_.commits.find(application); commits != plan_.commits.end()) {
+      if (!commits->second.title.empty()) comment = commits->second.title;
+      update.commit_authors.assign(commits->second.authors.begin(), commits->second.authors.end());
     }
     for (const Change* const change : find_superseded(application))
       update.supersedes.push_back(change->number);
-    const std::string_view subject = trim(std::string_view(params_.comment).substr(0, params_.comment.find('\n')));
+    const std::string_view subject = trim(std::string_view(comment).substr(0, comment.find('\n')));
     update.title = !params_.title.empty() ? params_.title
                    : subject.empty()      ? "Update " + application
                                           : escape_unprintable(subject, kMaxDerivedTitleBytes);
-    if (!params_.comment.empty()) update.description = update.title == params_.comment ? "" : params_.comment;
+    if (!comment.empty()) update.description = update.title == comment ? "" : comment;
     if (!params_.reviewers.empty()) {
       for (const std::string_view name : split(params_.reviewers, ',')) {
         if (std::ranges::count(reviewers, name) == 0) reviewers.emplace_back(name);
@@ -370,7 +472,9 @@ class ImportRun {
 
   // An open change must not publish what the files no longer have.
   Task<Result<>> drop_outdated_edits(const Change& change) {
-    if (!is_own_open_change(change) || refused_.contains(change.application)) co_return Result<>{};
+    if (!is_own_open_change(change) || refused_.contains(change.application) ||
+        outdated_.contains(change.application) || is_joined(change.application))
+      co_return Result<>{};
     ChangeUpdate update{.number = change.number, .edits = keep_other_edits(change)};
     if (update.edits.size() == change.edits.size()) co_return Result<>{};
     const RequestContext ctx = context_for("close/" + std::to_string(change.number));
@@ -390,13 +494,16 @@ class ImportRun {
   ServiceContext& services_;
   const RequestContext& ctx_;
   const ImportParams& params_;
+  const ImportPlan& plan_;
   const Destination::Options& options_;
   const std::vector<Change>& active_;
   ImportResult& result_;
   const std::string pipeline_;
   ImportFiles files_, committed_;
   std::map<std::string, ImportFiles> applications_;
-  std::map<std::string, Error> refused_;  // by application
+  std::map<std::string, Error> refused_;        // by application
+  std::set<std::string> outdated_;              // the applications that are left to a newer commit
+  std::vector<contract::ChangeStatus> joined_;  // the changes that have the files already, and get no command
 };
 
 // A dry run is allowed with fewer permissions than the import, so it reports those that are missing.
@@ -417,7 +524,7 @@ Task<Result<>> run_import(ServiceContext& services, const RequestContext& ctx, c
   Result<> done;
   if (plan.migration_conflict) {
     done = fail(*plan.migration_conflict);
-  } else if (ctx.dry_run && params.title.empty()) {
+  } else if (ctx.dry_run && params.title.empty() && pipeline_name(ctx).empty()) {
     done = check_may_publish(*ctx.caller, plan.files);
   }
   if (done) done = co_await run.run();

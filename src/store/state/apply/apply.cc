@@ -10,6 +10,7 @@
 #include "base/text/text.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/errors.h"
+#include "store/state/apply/pipeline_commits.h"
 #include "store/state/changes/overlay_rows.h"
 #include "store/state/changes/publish.h"
 #include "store/state/errors.h"
@@ -22,6 +23,7 @@ namespace {
 Result<> dispatch(ApplyContext& context) {
   const log::Command& command = context.command;
   TRYV(check_encryption_key_active(context));
+  TRYV(check_commit_condition(context));
   switch (command.operation_case()) {
     case log::Command::kInitializeCluster:
       return apply(context, command.initialize_cluster());
@@ -124,6 +126,8 @@ Result<> dispatch(ApplyContext& context) {
       return apply(context, command.put_team_rules());
     case log::Command::kPutImportMarks:
       return apply(context, command.put_import_marks());
+    case log::Command::kRecordPipelineCommit:
+      return apply(context, command.record_pipeline_commit());
     case log::Command::OPERATION_NOT_SET:
       break;
   }

@@ -26,11 +26,11 @@ std::string describe_source(const log::PromoteConfigs::Item& item) {
                      boost::json::serialize(boost::json::string(item.source_address())), item.source_release());
 }
 
-// Pass the revision of the promoted draft, or else the release that needed no change.
+// Pass the revision of the promoted draft, the release that needed no change, or the digest of a file.
 void add_promotion(Database& db, const log::PromoteConfigs& op, const std::string& address, const auto& item,
-                   Revision draft, ReleaseNumber release) {
-  db.execute("INSERT INTO promotion VALUES (NULL, ?1, ?2, ?3, ?4, ?5, ?5, ?6)", address, item.source_address(),
-             item.source_release(), LineListCodec::write(op.selected_keys()), draft, release);
+                   Revision draft, ReleaseNumber release, const std::string& sha256 = "") {
+  db.execute("INSERT INTO promotion VALUES (NULL, ?1, ?2, ?3, ?4, ?5, ?5, ?6, ?7)", address, item.source_address(),
+             item.source_release(), LineListCodec::write(op.selected_keys()), draft, release, sha256);
   delete_abandoned_promotions(db, address);
   // A rollback needs the older ones. The latest whole one stays, however many promotions of selected keys follow it.
   db.execute(
@@ -89,7 +89,11 @@ Result<> apply(ApplyContext& context, const log::PromoteConfigs& op) {
     add_promotion(context.db, op, item.address(), item, 0, item.release());
     context.set_audit_action(kAction, item.address());
   }
-  if (plans.empty() && !op.unchanged().empty()) context.audit_no_op();
+  for (const log::PromoteConfigs::File& item : op.files()) {
+    add_promotion(context.db, op, item.address(), item, 0, 0, item.sha256());
+    context.set_audit_action(kAction, item.address());
+  }
+  if (plans.empty() && !(op.unchanged().empty() && op.files().empty())) context.audit_no_op();
   return {};
 }
 

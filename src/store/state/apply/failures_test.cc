@@ -168,6 +168,7 @@ TEST_F(ThreeStates, StayEqualAfterAFailureAtEachWriteOfEachCommandType) {
           R"( } source_address: "dev/shop/default/a.yaml" source_release: 1 } unchanged {
             address: "prod/shop/default/a.yaml" release: 1 source_address: "qa/shop/default/a.yaml" source_release: 1 } })");
   survive(R"(put_environment_keys { application: "shop" patterns: "db.*" })");
+  survive(R"(pipeline: "p" record_pipeline_commit { scope: "dev/" hash: "b" time_ms: 1 predecessors: "a" })");
   survive(R"(put_import_marks { marks { name: "m" value: "v" } })");
   survive(R"(put_mapping { kind: "nacos-group" name: "G" target: "shop" })");
   survive(R"(delete_mapping { kind: "nacos-group" name: "G" })");

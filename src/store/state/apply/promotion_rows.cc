@@ -54,9 +54,17 @@ void complete_promotions(Database& db, const std::string& address, Revision draf
              release, address, draft);
 }
 
+void complete_file_promotions(Database& db, const std::string& address, const std::string& sha256,
+                              ReleaseNumber release) {
+  db.execute("UPDATE promotion SET version = ? WHERE key = ? AND version = 0 AND sha256 = ? AND sha256 <> ''", release,
+             address, sha256);
+}
+
 void delete_abandoned_promotions(Database& db, const std::string& address) {
   db.execute(
       "DELETE FROM promotion WHERE key = ?1 AND version = 0 "
+      "AND id NOT IN (SELECT id FROM promotion WHERE key = ?1 AND version = 0 AND sha256 <> '' ORDER BY id DESC LIMIT "
+      "20) "
       "AND NOT EXISTS (SELECT 1 FROM draft WHERE key = ?1 AND revision = last_draft) "
       "AND NOT EXISTS (SELECT 1 FROM change_edit e WHERE e.key = ?1 AND e.draft BETWEEN first_draft AND last_draft)",
       address);

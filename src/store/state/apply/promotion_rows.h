@@ -16,7 +16,11 @@ void continue_promotions(Database& db, const std::string& address, Revision prev
 // Records that `release` has the promotions in the draft with the revision `draft`.
 void complete_promotions(Database& db, const std::string& address, Revision draft, ReleaseNumber release);
 
-// Deletes the unpublished promotions that neither the draft nor a change has.
+// Records that `release` has the promotions that went into a file with this SHA-256.
+void complete_file_promotions(Database& db, const std::string& address, const std::string& sha256,
+                              ReleaseNumber release);
+
+// Deletes the unpublished promotions that neither the draft nor a change has, except the latest that went into files.
 void delete_abandoned_promotions(Database& db, const std::string& address);
 
 }  // namespace cc::state

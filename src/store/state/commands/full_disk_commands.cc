@@ -43,6 +43,7 @@ bool is_allowed_on_full_disk(std::string_view bytes) {
       return !encoded_command.record_audit().unlocked_user().empty();
     case log::Command::kInitializeCluster:
     case log::Command::kPutImportMarks:
+    case log::Command::kRecordPipelineCommit:
     case log::Command::kPutCluster:
     case log::Command::kSaveDraft:
     case log::Command::kPublishConfigs:

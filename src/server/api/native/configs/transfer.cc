@@ -56,7 +56,8 @@ contract::ImportResponse to_import_response(const service::ImportResult& result,
       .conflicts = result.conflicts,
       .other_sources = {result.other_migration_sources.begin(), result.other_migration_sources.end()},
       .imported_history_count = result.imported_history_count,
-      .skipped_history_count = result.omitted_history_count};
+      .skipped_history_count = result.omitted_history_count,
+      .rules = result.rules};
   for (const service::PublishedConfig& published : result.published) {
     response.published.push_back({.address = published.address,
                                   .release_number = published.release_number,
