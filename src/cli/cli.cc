@@ -3,18 +3,25 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <functional>
 #include <sstream>
 
 #include <CLI/CLI.hpp>
+#include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/error_json.h"
+#include "base/errors.h"
 #include "base/text/table.h"
+#include "base/text/text.h"
 #include "cli/changes/change_wait.h"
 #include "cli/completion.h"
+#include "cli/errors.h"
 #include "cli/help_formatter.h"
 #include "cli/i18n.h"
 #include "cli/option_advice.h"
 #include "cli/option_validators.h"
+#include "cli/role_advice.h"
 #include "cli/session.h"
 #include "cli/short_address.h"
 #include "cli/terminal.h"
@@ -40,11 +47,35 @@ void add_commands(CLI::App& root, Session& session, const ProgramSpec& program, 
       command.register_command(root, session);
 }
 
-int report_usage_error(const UnknownArgs& unknown, const CLI::ParseError& error) {
+// Prints the error as the API does, but always with a reason. It goes to standard error, because a command may have
+// printed a result before. It is one line, so that programs can tell it from progress; that is also valid YAML.
+void print_json_error(const Error& error, const std::string& message) {
+  boost::json::object json = error_to_json(error);
+  json["message"] = message;
+  if (error.reason.empty()) {
+    json["reason"] = is_usage_error(error) ? errors::InvalidUsage::kReason : errors::Other::kReason;
+    json["values"] = boost::json::object{{"text", message}};
+  }
+  const std::string line = boost::json::serialize(boost::json::object{{"error", std::move(json)}});
+  // A message can quote an argument that is not UTF-8. Such bytes occur only within strings.
+  std::string valid;
+  std::string_view rest = line;
+  for (std::size_t at = find_invalid_utf8(rest); at != std::string_view::npos; at = find_invalid_utf8(rest)) {
+    valid.append(rest.substr(0, at)).append("?");
+    rest.remove_prefix(at + 1);
+  }
+  fmt::print(stderr, "{}\n", escape_json_for_terminal(valid.append(rest)));
+}
+
+int report_usage_error(const UnknownArgs& unknown, const CLI::ParseError& error, bool as_json) {
   const CLI::App& command = *unknown.command;
   const std::string name = command_path(command);
   const std::string message = format_usage_error(unknown, error) + format_verb_order_hint(command);
-  fmt::print(stderr, "{}", tr("{}: {}\nFor help: {} --help\n", name, escape_lines_for_terminal(message), name));
+  if (as_json) {
+    print_json_error(usage_error(message).error(), message);
+  } else {
+    fmt::print(stderr, "{}", tr("{}: {}\nFor help: {} --help\n", name, escape_lines_for_terminal(message), name));
+  }
   return 2;
 }
 
@@ -69,7 +100,8 @@ Result<int> invoke_command(const CLI::App& command, Session& session, const Prog
   try {
     Result<int> status = session.command_handler();
     if (status || program.add_name_suggestion == nullptr) return status;
-    return fail(program.add_name_suggestion(session, command, std::move(status).error()));
+    return fail(
+        program.add_name_suggestion(session, command, with_role_for_command(std::move(status).error(), command)));
   } catch (const std::exception& e) {
     if (!session.has_sent_request()) return fail(Code::internal, e.what());
     TRY(const std::string url, session.current_server_url());
@@ -77,19 +109,50 @@ Result<int> invoke_command(const CLI::App& command, Session& session, const Prog
   }
 }
 
+// Returns the option or variable from which the command takes its token, or "" if it uses a login.
+std::string find_credential_source(const CLI::App& command) {
+  const bool is_agent = command.get_name() == "agent";
+  if ((is_agent || command.get_name() == "run") && command.count("--token-file") != 0) return "--token-file";
+  for (const char* const variable : {"CONFIG_CENTER_TOKEN", "CONFIG_CENTER_TOKEN_FILE"})
+    if (!getenv_or_empty(variable).empty()) return variable;
+  return is_agent && command.count("--config") != 0 ? "token_file" : "";
+}
+
+// Returns false for the commands whose status 1 is that of another program, or means that there are differences.
+bool is_failure_with_status_1(const CLI::App& command) {
+  return command.get_name() != "run" && command.get_name() != "exec" && command.get_name() != "diff";
+}
+
 int run_selected_command(const CLI::App& command, Session& session, const ProgramSpec& program) {
+  const bool as_json = session.output_format != OutputFormat::table;
   // Programs read JSON, YAML and the messages with them, so these are the same in every language.
-  if (session.output_format != OutputFormat::table) set_message_catalog({});
+  if (as_json) set_message_catalog({});
+  AdviceContext context{.command = &command,
+                        .credential_source = find_credential_source(command),
+                        .login_command = [&session] { return session.format_login_command(); },
+                        .unchosen_server_url = [&session] { return session.unchosen_server_url(); }};
+  if (program.may_use_emergency != nullptr)
+    context.may_use_emergency = std::bind_front(program.may_use_emergency, std::ref(session));
+  set_error_rewriter([context](Error error) { return with_one_advice(std::move(error), context); });
   const Result<int> status = invoke_command(command, session, program);
   if (!session.notice_text.empty()) fmt::print(stderr, "{}\n", session.notice_text);
-  if (status) return *status;
-  const bool is_usage = is_usage_error(status.error());
-  if (!is_broken_pipe(status.error()))
-    fmt::print(stderr, "{}: {}{}\n", command_path(command),
-               escape_lines_for_terminal(localize_error(with_cli_flag_hint(status.error()))),
+  if (status) {
+    if (as_json && *status == 1 && is_failure_with_status_1(command)) {
+      const Error failure = errors::ResultIsFailure{};
+      print_json_error(failure, failure.message);
+    }
+    return *status;
+  }
+  const Error& error = status.error();
+  if (is_broken_pipe(error)) return 1;
+  if (as_json) {
+    print_json_error(error, localize_error(error) + format_verb_order_hint(command));
+  } else {
+    fmt::print(stderr, "{}: {}{}\n", command_path(command), escape_lines_for_terminal(localize_error(error)),
                format_verb_order_hint(command));
-  if (is_change_stopped_error(status.error())) return 3;
-  return is_usage ? 2 : 1;
+  }
+  if (is_change_stopped_error(error)) return 3;
+  return is_usage_error(error) ? 2 : 1;
 }
 
 // Whether the words contain a command, or an option that needs none.
@@ -138,7 +201,7 @@ int run_cli(int argc, char** argv, const ProgramSpec& program) {
   accept_short_addresses(root);
   forbid_empty_option_values(root);
   root.footer(program.options_footer +
-              "Exit status: 0 success, 1 failure, 2 usage error, 3 a change was stopped or paused.");
+              "Exit status: 0 success, 1 failure, 2 usage error, 3 a change was stopped or paused, 4 differences.");
   if (argc == 1) {
     fmt::print(stderr, "{}", root.help());
     return 2;
@@ -156,19 +219,21 @@ int run_cli(int argc, char** argv, const ProgramSpec& program) {
     return print_completions(root, session, {args.begin() + 1, args.end()});
   }
   if (args.front() == "__texts") return print_help_texts(root);
-  if (has_structured_output(args)) set_message_catalog({});
+  const bool as_json = has_structured_output(args);
+  if (as_json) set_message_catalog({});
   args = split_empty_option_values(args);
+  session.args = args;
   try {
     std::vector<std::string> reversed(args.rbegin(), args.rend());  // as CLI11 expects them
     root.parse(reversed);
   } catch (const CLI::Success& help_or_version) {
     const UnknownArgs unknown = find_unknown_args(root, args);
-    if (unknown.is_unknown_command()) return report_usage_error(unknown, help_or_version);
+    if (unknown.is_unknown_command()) return report_usage_error(unknown, help_or_version, as_json);
     std::ostringstream text;
     root.exit(help_or_version, text, text);
     return print_text(text.str());
   } catch (const CLI::ParseError& error) {
-    return report_usage_error(find_unknown_args(root, args), error);
+    return report_usage_error(find_unknown_args(root, args), error, as_json);
   }
   return run_selected_command(leaf_command(root), session, program);
 }

@@ -35,10 +35,12 @@ struct ProgramSpec {
   // See name_validation.h. If these are null, names are not checked.
   Result<> (*validate_scopes)(Session& session, const CLI::App& command) = nullptr;
   Error (*add_name_suggestion)(Session& session, const CLI::App& command, Error error) = nullptr;
+  // See AdviceContext. If this is null, an emergency is never advised.
+  bool (*may_use_emergency)(Session& session, std::string_view environment) = nullptr;
 };
 int run_cli(int argc, char** argv, const ProgramSpec& program);
 
-// Runs the command in argv. Returns the exit status: 0 success, 1 failure, 2 usage error.
+// Runs the command in argv. Returns the exit status, as docs/reference/cli.md lists them.
 int run_cli(int argc, char** argv);
 
 }  // namespace cc::cli

@@ -9,6 +9,7 @@ namespace cc::cli {
 namespace {
 
 MessageCatalog g_catalog;
+std::function<Error(Error)> g_error_rewriter;
 
 const char* find_translation(const TranslationKey& key) {
   // gettext stores the catalog's metadata under the empty key.
@@ -46,10 +47,14 @@ std::string translate_term(const char* context, const std::string& term) {
   return found != nullptr ? found : term;
 }
 
+void set_error_rewriter(std::function<Error(Error)> rewriter) {
+  g_error_rewriter = std::move(rewriter);
+}
+
 std::string localize_error(const Error& error) {
+  Error localized = g_error_rewriter ? g_error_rewriter(error) : error;
   // In English the server's own words are best: it may be newer than this program.
-  if (!g_catalog.lookup) return error.message;
-  Error localized = error;
+  if (!g_catalog.lookup) return localized.message;
   for (auto& member : localized.values)
     translate_system_texts(member.value());
   return format_message(localized, MessageLanguage::chinese);

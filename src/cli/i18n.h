@@ -64,6 +64,10 @@ std::string tr_plural(std::uint64_t count, fmt::format_string<Values...> singula
 // of the same word. Unknown terms are returned unchanged.
 std::string translate_term(const char* context, const std::string& term);
 
+// Sets the process-wide function through which each error passes before it is shown. It may be empty. Must not be
+// called while other threads translate.
+void set_error_rewriter(std::function<Error(Error)> rewriter);
+
 // These format an error or phrase in the current language.
 std::string localize_error(const Error& error);
 std::string localize_message(const MessageArg& message);

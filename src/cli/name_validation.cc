@@ -7,9 +7,11 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/errors.h"
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/configs/address_glob.h"
+#include "cli/errors.h"
 #include "cli/help_formatter.h"
 #include "cli/i18n.h"
 #include "cli/session.h"
@@ -259,8 +261,10 @@ Error add_name_suggestion(Session& session, const CLI::App& command, Error error
         suggestion = suggest_for_arg(session, arg, error);
     }
   }
-  const std::string advice = format_suggestion(suggestion);
-  return error.message.contains(advice) ? error : std::move(error).with_advice(advice);
+  const bool has_suggestion = error.message.contains(format_suggestion(suggestion)) ||
+                              error.is<errors::TeamNotVisible>();  // which compares with more teams
+  return suggestion.empty() || has_suggestion ? error
+                                              : std::move(error).with_advice(errors::DidYouMean{.name = suggestion});
 }
 
 Result<> validate_actor_name(Session& session, const std::string& name, std::vector<std::string> known_names) {

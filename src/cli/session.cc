@@ -12,7 +12,6 @@
 #include "base/error_json.h"
 #include "base/text/text.h"
 #include "cli/i18n.h"
-#include "cli/option_advice.h"
 #include "cli/option_validators.h"
 #include "cli/structured_output.h"
 #include "cli/table_output.h"
@@ -23,6 +22,7 @@
 #include "contract/identity/login.h"
 #include "model/errors.h"
 #include "model/release_provenance.h"
+#include "net/http/errors.h"
 #include "server/identity/errors.h"
 #include "server/identity/token.h"
 
@@ -77,14 +77,13 @@ bool is_rejected_by_lagging_node(const ServerFailover::ResponseResult& response)
   return error.is<errors::NodeMayBeBehind>() || error.is<errors::NodeLeftBehind>();
 }
 
-Result<http::ClientResponse> add_connection_advice(Result<http::ClientResponse> response) {
-  if (!response && response.error().code == Code::unavailable) {
-    return fail(std::move(response).error().with_advice(
-        tr("\n"
-           "To start a server: config-center serve. To use another server, or several: --server URL,URL, or "
-           "CONFIG_CENTER_SERVER")));
-  }
-  return response;
+// Returns true if a request may have reached a node although no response came from it.
+bool is_response_lost(const ServerFailover::ResponseResult& response) {
+  if (response)
+    return response->status >= 502 && http::parse_response_error(*response).is<errors::ProxyWithoutServer>();
+  const boost::json::value* const operation = response.error().values.if_contains("operation");
+  return operation != nullptr &&
+         (*operation == MessageArg(errors::HttpAsk{}).json() || *operation == MessageArg(errors::HttpReceive{}).json());
 }
 
 // An option has priority over its environment variable.
@@ -129,6 +128,17 @@ Result<std::vector<std::string>> Session::server_urls() {
     TRY(normalized_urls.emplace_back(), or_usage_error(normalize_server_url(trim(url))));
   }
   return normalized_urls;
+}
+
+std::string Session::unchosen_server_url() {
+  if (!option_or_env(server_option, "CONFIG_CENTER_SERVER").empty()) return "";
+  const auto saved = credential_store_.load();
+  return saved && saved->current_servers.empty() ? std::string(kDefaultServer) : "";
+}
+
+std::string Session::format_login_command() {
+  const std::string url = current_server_url().value_or(std::string(kDefaultServer));
+  return "config-center login" + (url == kDefaultServer ? "" : " --server " + url);
 }
 
 Result<std::string> Session::current_server_url() {
@@ -250,8 +260,8 @@ Session::SendResult Session::send_with_failover(ServerFailover::RequestKind kind
     }
     return response;
   };
-  return add_connection_advice(failover_.send(
-      kind, urls.size(), {.send = send_once, .close = [this] { client_.reset(); }, .should_fail_over = has_failed}));
+  return failover_.send(kind, urls.size(),
+                        {.send = send_once, .close = [this] { client_.reset(); }, .should_fail_over = has_failed});
 }
 
 Result<http::ClientResponse> Session::send_with_token(const std::string& bearer_token,
@@ -276,7 +286,11 @@ Result<http::ClientResponse> Session::send_to(const std::string& url, const http
 // A command may make several changes, but always in the same order.
 std::string Session::next_idempotency_key() {
   ++sent_change_count_;
-  if (idempotency_key.empty()) return random_id();
+  if (idempotency_key.empty()) idempotency_key = random_id();
+  return latest_idempotency_key();
+}
+
+std::string Session::latest_idempotency_key() const {
   return sent_change_count_ == 1 ? idempotency_key : fmt::format("{}-{}", idempotency_key, sent_change_count_);
 }
 
@@ -284,8 +298,8 @@ Result<http::ClientResponse> Session::send(http::ClientRequest request) {
   const ServerFailover::RequestKind kind = failover_kind(request);
   const bool is_write = kind == ServerFailover::RequestKind::write;
   // A dry run first checks the content. The check needs no key, so that the dry run has the key of the change.
-  if (is_write && request.target != contract::kCheckConfig.path)
-    request.headers.emplace_back("Idempotency-Key", next_idempotency_key());
+  const bool has_key = is_write && request.target != contract::kCheckConfig.path;
+  if (has_key) request.headers.emplace_back("Idempotency-Key", next_idempotency_key());
   if (is_write && !emergency_reason.empty())
     request.headers.emplace_back("X-Config-Emergency", percent_encode(emergency_reason));
   if (is_write && !pipeline_header.empty()) request.headers.emplace_back(kCiPipelineHeader, pipeline_header);
@@ -294,16 +308,25 @@ Result<http::ClientResponse> Session::send(http::ClientRequest request) {
     return is_server_unavailable(response) ||
            (has_timed_out(response) && (!is_write || steady_now() - started_at < kRetryWindow));
   };
+  const bool makes_change = has_key && !dry_run && !request.target.contains("dry_run=true");
+  bool may_be_made = false;
+  const auto send_request = [&](http::Client& http_client) {
+    auto response = http_client.send(request);
+    may_be_made = may_be_made || (makes_change && is_response_lost(response));
+    return response;
+  };
   for (std::size_t retries = 0;;) {
-    auto response =
-        send_with_failover(kind, [&](http::Client& http_client) { return http_client.send(request); }, has_failed);
+    auto response = send_with_failover(kind, send_request, has_failed);
     const bool expired =
         steady_now() - started_at >= (is_rejected_by_lagging_node(response) ? kLaggingNodeRetryWindow : kRetryWindow);
     milliseconds delay = retry_after();
     if (delay.count() == 0 && is_write && has_failed(response) && retries < kRetryDelays.size())
       delay = kRetryDelays.at(retries++);
-    if (kind == ServerFailover::RequestKind::long_poll || expired || delay.count() == 0 || delay > kMaxRetryDelay)
-      return response;
+    if (kind == ServerFailover::RequestKind::long_poll || expired || delay.count() == 0 || delay > kMaxRetryDelay) {
+      if (!may_be_made || (response && response->status < 502)) return response;
+      return fail((response ? to_error(*response) : std::move(response).error())
+                      .with_advice(errors::ChangeMayHaveBeenMade{.key = idempotency_key}));
+    }
     std::this_thread::sleep_for(delay);
   }
 }
@@ -323,19 +346,14 @@ Result<http::ClientResponse> Session::send_streaming(http::ClientRequest request
       [&](const SendResult& response) { return !started && is_server_unavailable(response); });
 }
 
-Error Session::to_error(const http::ClientResponse& response) {
-  Error error = with_cli_flag_hint(http::parse_response_error(response));
-  const bool is_workload_error = error.is<errors::WorkloadTokenRefused>() || error.is<errors::WorkloadWithoutKey>();
-  if (error.code == Code::unauthenticated && !is_workload_error) {
-    const std::string url = current_server_url().value_or(std::string(kDefaultServer));
-    const std::string login_command = "config-center login" + (url == kDefaultServer ? "" : " --server " + url);
-    error = std::move(error).with_advice(
-        !getenv_or_empty("CONFIG_CENTER_TOKEN").empty()
-            ? tr(". The token is from CONFIG_CENTER_TOKEN; unset it to use the one from: {}", login_command)
-            : tr(". To log in: {}", login_command));
-  } else if (error.code == Code::permission_denied && !parse_error_details(error).contains("rule")) {
-    error = std::move(error).with_advice(tr(". To see your user and permissions: config-center user whoami"));
-  }
+Error Session::to_error(const http::ClientResponse& response) const {
+  Error error = http::parse_response_error(response);
+  json::value* const advice_list = error.values.if_contains("advice");
+  if (advice_list == nullptr || !advice_list->is_array()) return error;
+  // The server names the key of its request, but the command is repeated with that of its first change.
+  const json::value of_request = MessageArg(errors::ChangeMayHaveBeenMade{.key = latest_idempotency_key()}).json();
+  std::ranges::replace(advice_list->get_array(), of_request,
+                       MessageArg(errors::ChangeMayHaveBeenMade{.key = idempotency_key}).json());
   return error;
 }
 
@@ -402,8 +420,11 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
                                         const ReadConsistency& consistency) {
   json::array items;
   CountdownProgressBar progress(tr("searching"));
+  std::size_t filtered_page_size = PageRequest::kMaxLimit;
   for (page.cursor = options.cursor;;) {
-    page.limit = std::min(PageRequest::kMaxLimit, options.limit == 0 ? SIZE_MAX : options.limit - items.size());
+    const std::size_t wanted = options.limit == 0 ? SIZE_MAX : options.limit - items.size();
+    page.limit = options.filter ? std::exchange(filtered_page_size, PageRequest::kMaxLimit)
+                                : std::min(PageRequest::kMaxLimit, wanted);
     auto response = call(api_client::with_consistency(api_client::encode_request(operation, request), consistency));
     // Only the server can check a cursor, so its error is a usage error here.
     if (!response && response.error().code == Code::invalid_argument && !page.cursor.empty() &&
@@ -415,8 +436,17 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
     if (page_items == nullptr || !page_items->is_array())
       return fail(Code::corruption,
                   tr("the response from {} is not a list; is it a config-center server?", operation.path));
-    for (json::value& entry : page_items->get_array())
-      items.push_back(std::move(entry));
+    json::array& entries = page_items->get_array();
+    std::vector<std::size_t> accepted;
+    for (std::size_t i = 0; i < entries.size(); ++i)
+      if (!options.filter || options.filter(entries[i])) accepted.push_back(i);
+    // Only the server can make a cursor, so the page is read again up to the first item that is too many.
+    if (options.filter && accepted.size() > wanted && accepted[wanted] < page.limit) {
+      filtered_page_size = accepted[wanted];
+      continue;
+    }
+    for (const std::size_t i : accepted)
+      items.push_back(std::move(entries[i]));
     const json::value* const next = body.get_object().if_contains("next");
     const json::value* const remaining = body.get_object().if_contains("remaining");
     if (next == nullptr || !next->is_string() || next->get_string().empty()) {

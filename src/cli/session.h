@@ -52,6 +52,9 @@ Result<> reject_mixed_schemes(std::span<const std::string> urls);
 struct ListOptions {
   std::size_t limit = 0;  // 0 means no limit
   std::string cursor;     // resumes after an earlier page
+  std::string team{};     // --team, for the functions of team_filter.h
+  // If set, only the items that it accepts are returned and count toward `limit`.
+  std::function<bool(const boost::json::value& item)> filter{};
 };
 
 using contract::ReadConsistency;
@@ -62,7 +65,7 @@ class Session {
   // Values of options, set by add_global_options().
   std::string server_option;    // --server: comma-separated URLs, or empty
   TlsFiles tls_file_options;    // --ca-file, --cert-file, --cert-key-file
-  std::string idempotency_key;  // --idempotency-key; if empty, each change gets a random key
+  std::string idempotency_key;  // --idempotency-key; if empty, the first change sets a random key
   OutputFormat output_format = OutputFormat::table;
   bool assume_yes = false;  // --yes: destructive commands do not prompt
   bool dry_run = false;     // --dry-run: print what would change
@@ -70,6 +73,8 @@ class Session {
 
   std::string emergency_reason;  // --emergency: the reason for ignoring approvals and freeze times
   std::string pipeline_header;   // sent with changes as X-Config-Pipeline, unless empty
+
+  std::vector<std::string> args;  // the words of the command line, without the program's name
 
   std::string notice_text;  // printed to standard error after the command
   void add_notice(std::string_view line) { notice_text.append(notice_text.empty() ? "" : "\n").append(line); }
@@ -87,6 +92,10 @@ class Session {
   // Returns the URLs from --server, CONFIG_CENTER_SERVER or the last login, in that order of precedence. The default is
   // http://127.0.0.1:8848.
   Result<std::vector<std::string>> server_urls();
+  // Returns the URL of the default server if that is in use because the user has named none, and otherwise "".
+  std::string unchosen_server_url();
+  // Returns the command that logs in to the server in use.
+  std::string format_login_command();
   // Returns the server in use. Requests fail over to the next one if it is unreachable or stale.
   Result<std::string> current_server_url();
   // Returns a source for the first of these tokens, or for "" if there is none:
@@ -106,7 +115,8 @@ class Session {
 
   // Sends the request and returns the response, whatever its status. Fails over between server_urls(), and warns if all
   // are stale. If no server is available, a change is retried a few times within two seconds, which is safe because it
-  // keeps its Idempotency-Key. Any request except a long poll is also retried after a short Retry-After.
+  // keeps its Idempotency-Key. Any request except a long poll is also retried after a short Retry-After. If a change
+  // may have arrived but no outcome is known, fails with the key with which the command can be repeated.
   Result<http::ClientResponse> send(http::ClientRequest request);
   // Sends the request once, only to this server.
   Result<http::ClientResponse> send_to(const std::string& url, const http::ClientRequest& request);
@@ -115,13 +125,13 @@ class Session {
   // Passes the body of a response with a status below 400 to `on_chunk`, until it returns false.
   Result<http::ClientResponse> send_streaming(http::ClientRequest request,
                                               const std::function<bool(std::string_view)>& on_chunk);
-  // Like send(), but returns a status >= 400 as an error with advice. Adds a notice for each change that the request
+  // Like send(), but returns a status >= 400 as an error. Adds a notice for each change that the request
   // has superseded.
   Result<http::ClientResponse> call(http::ClientRequest request);
   // Returns null for an empty body. Fails with corruption if the body is not JSON.
   Result<boost::json::value> parse_json_body(const http::ClientResponse& response);
-  // Converts an error response to an Error, and adds advice such as how to log in.
-  Error to_error(const http::ClientResponse& response);
+  // Converts an error response to an Error.
+  Error to_error(const http::ClientResponse& response) const;
   bool has_sent_request() const { return has_sent_request_; }
   // Returns the Retry-After delay of the last failure.
   std::chrono::milliseconds retry_after() const { return failover_.retry_after(); }
@@ -248,6 +258,7 @@ class Session {
   Result<http::Client*> current_client();
   static void report_staleness(bool all_stale);
   std::string next_idempotency_key();
+  std::string latest_idempotency_key() const;
   using SendResult = api_client::ServerFailover::ResponseResult;
   // Calls `send_request` for the server, and for the next ones while `has_failed` is true or the response is stale.
   SendResult send_with_failover(api_client::ServerFailover::RequestKind kind,

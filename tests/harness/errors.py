@@ -14,9 +14,11 @@ def has_reason(actual, reason, /, **values):
     """Whether `actual` reports an error, a cause or a phrase with this reason and these values.
 
     A response or its decoded JSON must name the reason. A text, such as a command's output or a log, must contain the
-    catalog's English sentence for it. An unknown reason or field raises an exception."""
+    catalog's English sentence for it, or the command line's, which lacks the advice. An unknown reason or field raises an exception."""
     pattern = _pattern(reason, values)
     if isinstance(actual, str):
+        if f"cli_{reason}" in _catalog() and values.keys() <= _fields(f"cli_{reason}"):
+            pattern += "|" + _pattern(f"cli_{reason}", values)
         return re.search(pattern, actual, re.DOTALL) is not None
     return any(
         error["reason"] == reason and all(str(error["values"][name]) == str(value) for name, value in values.items())
@@ -37,6 +39,16 @@ def _catalog():
         for reasons in tomllib.loads(file.read_text(encoding="utf-8")).values()
         for reason, sentences in reasons.items()
     }
+
+
+def list_command_line_sentences():
+    """For each reason that the command line words without its advice: the fields of the two sentences."""
+    reasons = [reason.removeprefix("cli_") for reason in _catalog() if reason.startswith("cli_")]
+    return {reason: (_fields(reason), _fields(f"cli_{reason}")) for reason in reasons}
+
+
+def _fields(reason):
+    return {name for name, _ in _FIELD.findall(_catalog()[reason])}
 
 
 def _format_field(form, value):

@@ -189,8 +189,9 @@ def test_login_fails_before_asking_for_the_password_if_it_cannot_be_stored(comma
 
 
 def test_login_explains_what_to_do_without_a_server(tmp_path):
-    nobody = Command(tmp_path / "nobody", None, CONFIG_CENTER_SERVER="http://127.0.0.1:1")
-    assert "config-center serve" in nobody("login", "-u", "a", "--password-stdin", input="x", expect=1).stderr
+    nobody = Command(tmp_path / "nobody", None, CONFIG_CENTER_SERVER=f"http://127.0.0.1:{free_port()}")
+    refusal = nobody("login", "-u", "a", "--password-stdin", input="x", expect=1).stderr
+    assert has_reason(refusal, "http_check_server_and_url")
 
 
 # --- output ---

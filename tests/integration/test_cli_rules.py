@@ -3,6 +3,7 @@
 Most tests walk over the commands of --help, so they include a new command."""
 
 import datetime
+import json
 import re
 import subprocess
 
@@ -80,7 +81,9 @@ def test_help_names_only_packages_of_this_version(all_commands):
 def test_help_begins_with_the_start_and_has_a_group_for_each_directory(run):
     start, *groups = re.findall(r"^(\S.*):$", run("--help").stdout, re.M)
     assert start == "Start here"
-    assert {group.lower() for group in groups} == {path.parent.name for path in ROOT.glob("src/cli/*/README.md")}
+    directories = [path.parent for path in ROOT.glob("src/cli/*/README.md")]
+    libraries = [path.parent for path in ROOT.glob("src/cli/*/CMakeLists.txt")]
+    assert {group.lower() for group in groups} == {path.name for path in directories if path not in libraries}
 
 
 def test_help_lists_all_commands_at_the_top(run):
@@ -371,7 +374,9 @@ def test_no_command_that_reads_a_place_responds_to_a_mistyped_one(run, all_comma
     ],
 )
 def test_a_mistyped_name_gets_a_suggestion(run, words, meant):
-    assert run(*words.split(), expect=1).stderr.endswith(f'; did you mean "{meant}"?\n')
+    error = run(*words.split(), expect=1).stderr
+    message = json.loads(error)["error"]["message"] if "-o json" in words else error.removesuffix("\n")
+    assert message.endswith(f'; did you mean "{meant}"?')
 
 
 def test_no_filter_by_a_person_responds_to_a_mistyped_one(run, all_commands):

@@ -229,8 +229,9 @@ def test_dry_run_rejects_what_the_command_rejects(cli, admin, colleague, address
             assert colleague.name in cli(*command, *extra, input="size: 1\n", expect=1).stderr, (command, extra)
 
 
-def test_force_is_advised_only_if_there_is_a_draft_to_replace(cli, colleague, address):
+def test_a_revision_is_advised_only_if_there_is_a_draft_to_replace(cli, colleague, address):
     save = ("draft", "save", address, "--file", "-", "--if-match", "1")
-    assert "--force" not in cli(*save, input="size: 1\n", expect=1).stderr
+    assert "--if-match REVISION" not in cli(*save, input="size: 1\n", expect=1).stderr
     colleague.put(draft_path(address), b"size: 7\n", expect=200)
-    assert "--force" in cli(*save, input="size: 1\n", expect=1).stderr
+    refusal = cli(*save, input="size: 1\n", expect=1).stderr
+    assert "--if-match REVISION" in refusal and "--force" not in refusal

@@ -104,8 +104,10 @@ Result<> set_password(Session& session, UserOptions options) {
   }
   contract::SetPasswordRequest change{.user = {options.name}};
   if (is_self) {
-    TRY(change.current_password,
-        read_password({.file = options.current_password.file}, tr("Current password for {}: ", caller_name), false));
+    auto current = read_password(options.current_password, tr("Current password for {}: ", caller_name), false);
+    if (!current && !options.current_password.is_set())
+      return usage_error(tr("no terminal to ask for the current password; use --current-password-file"));
+    TRY(change.current_password, std::move(current));
   }
   TRY(change.password, read_password(options.password, tr("New password for {}: ", options.name), true));
   TRYV(session.call(contract::kSetPassword, change));

@@ -7,6 +7,7 @@
 #include <boost/json/object.hpp>
 #include <fmt/format.h>
 
+#include "base/error_json.h"
 #include "base/errors.h"
 #include "base/text/replace_all.h"
 #include "base/text/text.h"
@@ -55,6 +56,17 @@ MessageArg parse_script_phrase(std::string_view text) {
   return error_from_fields(Code::unavailable, text.substr(0, text.find(kPhraseSeparator)), std::move(values));
 }
 
+// Scripts run config-center with -o json, which then reports an error as a line of JSON. People get its message.
+std::string unwrap_json_errors(std::string_view output) {
+  std::string text;
+  for (const std::string_view line : split(output, '\n')) {
+    const boost::json::object json = parse_json_object_or_empty(line.starts_with(R"({"error":)") ? line : "");
+    const auto error = json.contains("error") ? error_from_json(json.at("error")) : std::nullopt;
+    text.append(error ? error->message : line).push_back('\n');
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string shell_quote(std::string_view text) {
@@ -85,7 +97,8 @@ std::string make_host_script(std::string_view script_file, std::string_view func
 }
 
 MessageArg script_output_to_message(std::string_view output) {
-  output = trim(output);
+  const std::string text = unwrap_json_errors(output);
+  output = trim(text);
   if (!output.contains(kPhraseStart)) return output;
   Error message = errors::Other{.text = ""};
   while (!output.empty()) {

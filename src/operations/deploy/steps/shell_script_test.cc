@@ -119,6 +119,15 @@ trap 'chmod 700 state' EXIT
   EXPECT_THAT(print_facts("sudo() { false; }"), testing::Not(reports_installation));
 }
 
+TEST(ScriptOutput, ShowsTheMessageOfAnErrorInJson) {
+  const std::string output =
+      "checking\n"
+      R"({"error":{"code":"corruption","message":"the backup is cut off"}})"
+      "\n";
+  EXPECT_EQ(format_message(script_output_to_message(output), MessageLanguage::english),
+            "checking\nthe backup is cut off");
+}
+
 TEST_F(HostScript, IsNotConsumedByACommandThatReadsItsInput) {
   EXPECT_EQ(run("cat\necho after\n").stdout_text, "after\n");
 }
