@@ -12,11 +12,10 @@ constexpr cc::cli::CommandGroup kGroups[] = {{"Commands", kCommands}};
 
 int main(int argc, char** argv) {
   cc::http::disable_dynamic_module_loading();
-  return cc::cli::run_cli(
-      argc, argv,
-      {.description = "Files and environment variables from configs of a config-center server.",
-       .quick_start = "Start here:\n  config-center-agent run --from dev/shop/default/application.yaml -- env\n"
-                      "  config-center-agent --config /etc/config-center/agent.yaml",
-       .groups = kGroups,
-       .default_command = "agent"});
+  return cc::cli::run_cli(argc, argv,
+                          {.description = "Files and environment variables from configs of a config-center server.",
+                           .quick_start = "Start here:\n  config-center-agent run dev/shop -- env\n"
+                                          "  config-center-agent --config /etc/config-center/agent.yaml",
+                           .groups = kGroups,
+                           .default_command = "agent"});
 }

@@ -3,10 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "agent/errors.h"
 #include "agent/logger.h"
 #include "agent/value_pairing.h"
+#include "base/error_json.h"
 #include "base/text/text.h"
+#include "contract/identity/login.h"
 
 namespace cc::agent {
 namespace {
@@ -17,9 +21,37 @@ api_client::RequestSender make_sender(ServerPool& servers) {
   return [&servers](http::ClientRequest request) { return servers.send(std::move(request)); };
 }
 
-std::vector<contract::WatchItem> watch_items(std::span<const std::string> selectors) {
-  std::vector<contract::WatchItem> items;
+// Replaces each application selector with its prefixes, the lowest precedence first.
+std::vector<std::string> expand_selectors(std::span<const std::string> selectors, std::string_view shared_application) {
+  std::vector<std::string> expanded;
   for (const std::string& selector : selectors) {
+    if (!is_application_selector(selector)) {
+      expanded.push_back(selector);
+      continue;
+    }
+    for (const std::string_view application : {shared_application, split_config_address(selector).application}) {
+      const std::vector<std::string> prefixes = list_cluster_prefixes(selector, application);
+      expanded.insert(expanded.end(), prefixes.rbegin(), prefixes.rend());
+    }
+  }
+  return expanded;
+}
+
+// The response is not decoded by its table, which would bring all of contract/identity into config-center-agent.
+Result<std::string> fetch_shared_application(ServerPool& servers) {
+  constexpr std::string_view kPath = contract::kGetSession.path;
+  http::ClientRequest request;
+  request.target = kPath;
+  TRY(const http::ClientResponse response, servers.send(std::move(request)));
+  const boost::json::object session = parse_json_object_or_empty(response.body);
+  const boost::json::value* const name = session.if_contains("shared_application");
+  return name != nullptr && name->is_string() ? std::string(name->get_string()) : std::string();
+}
+
+std::vector<contract::WatchItem> watch_items(std::span<const std::string> selectors,
+                                             std::string_view shared_application) {
+  std::vector<contract::WatchItem> items;
+  for (const std::string& selector : expand_selectors(selectors, shared_application)) {
     contract::WatchItem& item = items.emplace_back();
     (is_prefix_selector(selector) ? item.prefix : item.address) = selector;
   }
@@ -108,8 +140,8 @@ Result<ConfigSet> apply_changes(ServerPool& servers, std::span<const std::string
       }
     }
     if (batch.changes.empty() || round == kMaxRounds) break;
-    TRY(batch,
-        api_client::wait_for_changes(make_sender(servers), watch_items(selectors), configs.position, {}, latest));
+    TRY(batch, api_client::wait_for_changes(make_sender(servers), watch_items(selectors, configs.shared_application),
+                                            configs.position, {}, latest));
   }
   if (api_client::has_timeline_changed(known_configs.position, configs.position)) {
     log.warn("the cluster was restored or replaced; all configs were read again",
@@ -150,6 +182,19 @@ bool is_prefix_selector(std::string_view selector) {
   return selector.ends_with('/');
 }
 
+bool is_application_selector(std::string_view selector) {
+  return !is_prefix_selector(selector) && std::ranges::count(selector, '/') == 2;
+}
+
+std::vector<std::string> list_cluster_prefixes(std::string_view selector, std::string_view application) {
+  if (application.empty()) return {};
+  const std::string own_prefix = std::string(selector) + '/';
+  const ConfigAddressParts parts = split_config_address(own_prefix);
+  std::vector<std::string> prefixes{fmt::format("{}/{}/{}/", parts.environment, application, parts.cluster)};
+  if (parts.cluster != "default") prefixes.push_back(fmt::format("{}/{}/default/", parts.environment, application));
+  return prefixes;
+}
+
 Result<> validate_selector(std::string_view selector) {
   if (!is_prefix_selector(selector)) {
     if (auto address = ConfigAddress::parse(selector); !address) return fail(std::move(address).error());
@@ -162,7 +207,7 @@ Result<> validate_selector(std::string_view selector) {
 
 std::vector<const FetchedConfig*> select_configs(const ConfigSet& configs, std::span<const std::string> selectors) {
   std::vector<const FetchedConfig*> found;
-  for (const std::string& selector : selectors) {
+  for (const std::string& selector : expand_selectors(selectors, configs.shared_application)) {
     for (auto it = configs.by_address.lower_bound(selector); it != configs.by_address.end(); ++it) {
       if (is_prefix_selector(selector) ? !it->first.starts_with(selector) : it->first != selector) break;
       std::erase(found, &it->second);
@@ -174,16 +219,30 @@ std::vector<const FetchedConfig*> select_configs(const ConfigSet& configs, std::
 
 Result<ConfigSet> fetch_configs(ServerPool& servers, std::span<const std::string> selectors,
                                 const ConfigSet& known_configs) {
-  TRY(api_client::ChangeBatch snapshot,
-      api_client::fetch_watch_snapshot(make_sender(servers), watch_items(selectors), known_configs.position));
-  return apply_changes(servers, selectors, std::move(snapshot), known_configs);
+  ConfigSet base = known_configs;
+  if (std::ranges::any_of(selectors, is_application_selector)) {
+    TRY(base.shared_application, fetch_shared_application(servers));
+  }
+  const auto fetch_snapshot = [&] {
+    return api_client::fetch_watch_snapshot(make_sender(servers), watch_items(selectors, base.shared_application),
+                                            base.position);
+  };
+  auto snapshot = fetch_snapshot();
+  // The server merges the shared application only for those who may read it.
+  if (!snapshot && !base.shared_application.empty() &&
+      (snapshot.error().code == Code::permission_denied || snapshot.error().code == Code::unauthenticated)) {
+    base.shared_application.clear();
+    snapshot = fetch_snapshot();
+  }
+  if (!snapshot) return fail(std::move(snapshot).error());
+  return apply_changes(servers, selectors, *std::move(snapshot), base);
 }
 
 Result<ConfigSet> wait_for_change(ServerPool& servers, std::span<const std::string> selectors,
                                   const ConfigSet& known_configs) {
   TRY(api_client::ChangeBatch batch,
-      api_client::wait_for_changes(make_sender(servers), watch_items(selectors), known_configs.position,
-                                   api_client::kLongPollTimeout));
+      api_client::wait_for_changes(make_sender(servers), watch_items(selectors, known_configs.shared_application),
+                                   known_configs.position, api_client::kLongPollTimeout));
   return apply_changes(servers, selectors, std::move(batch), known_configs);
 }
 

@@ -43,6 +43,8 @@ struct ConfigSet {
   api_client::WatchPosition position{};
   bool is_timeline_confirmed = false;  // True if a fresh server confirmed it; false if loaded from disk.
   std::map<std::string, FetchedConfig, std::less<>> by_address;
+  // For application selectors. Empty if there is no shared application, or the caller may not read it.
+  std::string shared_application{};
 };
 
 // Fails with the reason if the secrets of a config are missing.
@@ -52,9 +54,15 @@ DecryptedValues collect_decrypted_values(const ConfigSet& configs);
 // Returns `copy` with those of its missing secrets that `current` still has.
 ConfigSet fill_in_secrets(ConfigSet copy, const ConfigSet& current);
 
-// A selector is either a config address or an address prefix, which ends in '/' ("dev/shop/default/").
+// A selector is a config address, an address prefix, which ends in '/' ("dev/shop/default/"), or an application in a
+// cluster ("dev/shop/default"), which stands for all that the server merges for it.
 bool is_prefix_selector(std::string_view selector);
+bool is_application_selector(std::string_view selector);
+// Accepts a config address or a prefix.
 Result<> validate_selector(std::string_view selector);
+// Returns the prefixes in which `application` has its configs for an application selector: that of the cluster, and
+// then that of `default`. Returns none for an empty name.
+std::vector<std::string> list_cluster_prefixes(std::string_view selector, std::string_view application);
 
 // Returns pointers to the matching configs in selector order, sorted by address within a prefix. A config that matches
 // several selectors takes the position of the last.

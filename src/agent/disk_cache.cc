@@ -99,6 +99,7 @@ Result<> write_cache_entry(const Path& file, const CacheEntry& entry, const std:
   boost::json::object body{{"timeline", entry.configs.position.timeline},
                            {"revision", entry.configs.position.revision},
                            {"configs", std::move(items)}};
+  if (!entry.configs.shared_application.empty()) body["shared_application"] = entry.configs.shared_application;
   boost::json::object root{{"servers", boost::json::value_from(entry.servers)}, {"reader_sha256", entry.identity_hash}};
   if (key) {
     root["encrypted"] = to_base64(key->encrypt(boost::json::serialize(body)));
@@ -126,6 +127,8 @@ Result<CacheEntry> read_cache_entry(const Path& file, const std::optional<CopyKe
     }
     entry.configs.position = {.timeline = std::string(body.at("timeline").as_string()),
                               .revision = body.at("revision").to_number<Revision>()};
+    if (const auto* shared = body.as_object().if_contains("shared_application"))
+      entry.configs.shared_application = shared->as_string();
     for (const boost::json::value& item : body.at("configs").as_array()) {
       FetchedConfig config = config_from_cache_json(item.as_object());
       entry.configs.by_address.emplace(config.address, std::move(config));

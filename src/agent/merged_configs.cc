@@ -51,11 +51,7 @@ class DocumentSelector {
           if (std::ranges::count(warnings, warning) == 0) warnings.push_back(warning);
           continue;
         }
-        if (can_flatten(config->format)) named.names.push_back(config->address.substr(directory.size()));
-        if (is_stored_as_text(config->address, config->format)) {
-          warnings.push_back(fmt::format("{} is left out, because its format is text; publish it with --format {}",
-                                         config->address, to_string(format_from_extension(config->address))));
-        }
+        add_name(*config, directory, named.names);
         named.environment = split_config_address(config->address).environment;
         std::erase(directories, directory);
         directories.push_back(std::move(directory));
@@ -69,9 +65,38 @@ class DocumentSelector {
     return run_query(std::move(query), [this](const std::string& address) { return find_documents(address); });
   }
 
+  // Makes the query that the server makes for /v1/merged: only the application's own names are listed.
+  Result<SelectedDocuments> select_by_application(const std::string& selector) {
+    const ConfigAddressParts parts = split_config_address(selector);
+    const ConfigAddressPrefixes own = list_cluster_prefixes(selector, parts.application);
+    PropertySourceQuery query{.shared_prefixes = list_cluster_prefixes(selector, configs_.shared_application)};
+    if (parts.application != configs_.shared_application) query.application_prefixes.push_back(own);
+    NamedConfigs named;
+    named.environment = parts.environment;
+    for (const std::string& prefix : own) {
+      for (const FetchedConfig* config : select_configs(configs_, std::span(&prefix, 1)))
+        add_name(*config, prefix, named.names);
+    }
+    for (const FetchedConfig* config : select_configs(configs_, std::span(&selector, 1))) {
+      if (can_flatten(config->format)) named.optional_names.emplace_back(split_config_address(config->address).name);
+    }
+    if (own.size() > 1 && select_configs(configs_, std::span(own).first(1)).empty())
+      warnings.push_back(fmt::format("there is no config under {}; using the cluster default", own.front()));
+    query.named_configs = std::move(named);
+    return run_query(std::move(query), [this](const std::string& address) { return find_documents(address); });
+  }
+
   std::vector<std::string> warnings;
 
  private:
+  void add_name(const FetchedConfig& config, std::string_view directory, std::vector<std::string>& names) {
+    if (can_flatten(config.format)) names.push_back(config.address.substr(directory.size()));
+    if (is_stored_as_text(config.address, config.format)) {
+      warnings.push_back(fmt::format("{} is left out, because its format is text; publish it with --format {}",
+                                     config.address, to_string(format_from_extension(config.address))));
+    }
+  }
+
   // A prefix without a cluster stands for `default`, as the request of a library does, if the application has that.
   bool is_of_other_cluster(std::string_view address, std::string_view prefix) const {
     const auto parts = split_config_address(address);
@@ -137,8 +162,10 @@ Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const st
   while (!selectors.empty()) {
     const auto prefixes =
         static_cast<std::size_t>(std::ranges::find_if_not(selectors, is_prefix_selector) - selectors.begin());
-    TRY(const SelectedDocuments found, prefixes == 0 ? selector.select_by_address(selectors.front())
-                                                     : selector.select_by_prefixes(selectors.first(prefixes)));
+    const std::string& next = selectors.front();
+    TRY(const SelectedDocuments found, prefixes != 0 ? selector.select_by_prefixes(selectors.first(prefixes))
+                                       : is_application_selector(next) ? selector.select_by_application(next)
+                                                                       : selector.select_by_address(next));
     selected.insert(selected.begin(), found.begin(), found.end());
     selectors = selectors.subspan(std::max<std::size_t>(prefixes, 1));
   }

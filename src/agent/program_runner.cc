@@ -96,6 +96,11 @@ Result<> check_variables_load_no_code(const ChildProcessSettings& settings, cons
 Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const ConfigSet& configs,
                                VariableSources& sources) {
   for (const std::string& selector : settings.selectors) {
+    // A mistyped application must not start with only the shared configs.
+    if (is_application_selector(selector)) {
+      const std::vector<std::string> own = list_cluster_prefixes(selector, split_config_address(selector).application);
+      if (select_configs(configs, own).empty()) return fail(errors::AgentPrefixEmpty{.prefix = own.back()});
+    }
     if (!select_configs(configs, std::vector{selector}).empty()) continue;
     if (is_prefix_selector(selector)) return fail(errors::AgentPrefixEmpty{.prefix = selector});
     return fail(errors::AgentConfigNotFound{.name = selector});

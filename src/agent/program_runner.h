@@ -17,7 +17,7 @@ enum class ConfigChangeMode { none, restart, signal };
 
 struct ChildProcessSettings {
   std::vector<std::string> command;
-  std::vector<std::string> selectors;  // Config addresses or prefixes; later ones win.
+  std::vector<std::string> selectors;  // See config_set.h; later ones win.
   std::vector<std::string> profiles;
   std::string variable_prefix;
   KeyRenderOptions key_options{};

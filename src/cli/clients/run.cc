@@ -1,11 +1,19 @@
+#include <algorithm>
+#include <optional>
+#include <utility>
+
 #include <CLI/CLI.hpp>
+#include <fmt/format.h>
 
 #include "agent/hook.h"
 #include "agent/program_runner.h"
 #include "base/text/text.h"
+#include "cli/address.h"
 #include "cli/clients/agent_options.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/session.h"
+#include "cli/short_address.h"
 
 namespace cc::cli {
 namespace {
@@ -13,6 +21,7 @@ namespace {
 struct RunOptions {
   agent::ChildProcessSettings program;
   AgentOptions agent;
+  std::optional<std::string> first_word;  // The application, or else the start of the command.
   bool restart = false;
   std::string signal, stop_signal, stop_timeout, splay;
 };
@@ -29,10 +38,38 @@ Result<> parse_duration_into(const std::string& text, std::chrono::milliseconds&
   return {};
 }
 
+// The parser does not say which words followed --. Without it, the first word is the application unless --from is used.
+Result<> take_application(const Session& session, RunOptions& options) {
+  agent::ChildProcessSettings& program = options.program;
+  const auto dashes = std::ranges::find(session.args, "--");
+  const bool is_application = dashes == session.args.end()
+                                  ? program.selectors.empty()
+                                  : std::cmp_less_equal(session.args.end() - dashes - 1, program.command.size());
+  if (options.first_word && is_application) {
+    const std::string name = expand_short_address(*options.first_word);
+    TRY(const AddressFilter scope, parse_address_filter(name));
+    if (!scope.name_prefix.empty()) return usage_error(tr("{0} is a config; to run with it: --from {0}", name));
+    if (scope.application.empty()) {
+      return usage_error(
+          tr("{} is not an application. Use environment/application or environment/application/cluster", name));
+    }
+    const std::string selector = fmt::format("{}/{}/{}", scope.environment, scope.application,
+                                             scope.cluster.empty() ? "default" : scope.cluster);
+    TRYV(or_usage_error(agent::validate_selector(selector + '/')));
+    program.selectors.insert(program.selectors.begin(), selector);
+  } else if (options.first_word) {
+    program.command.insert(program.command.begin(), *options.first_word);
+  }
+  if (program.selectors.empty() || program.command.empty())
+    return usage_error(tr("specify an application and a command, as in: config-center run dev/shop -- ./shop"));
+  return {};
+}
+
 Result<int> run_with_configs(Session& session, RunOptions& options) {
   agent::ChildProcessSettings& program = options.program;
   for (const std::string& name : program.selectors)
     TRYV(or_usage_error(agent::validate_selector(name)));
+  TRYV(take_application(session, options));
   if (options.restart) program.change_mode = agent::ConfigChangeMode::restart;
   if (!options.signal.empty()) program.change_mode = agent::ConfigChangeMode::signal;
   TRYV(parse_signal_option(options.signal, program.change_signal));
@@ -52,13 +89,15 @@ void add_run_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<RunOptions>();
   CLI::App* command = add_command(root, "run", "Start a program with configs as environment variables");
   command
+      ->add_option("application", options->first_word,
+                   "environment/application[/cluster]: its configs and the shared ones, merged as by get --merged")
+      ->type_name("ENV/APP");
+  command
       ->add_option("--from", options->program.selectors,
                    "Config, or prefix that ends in '/'; may be repeated: later configs take precedence")
-      ->required()
       ->allow_extra_args(false)
       ->type_name("CONFIG|PREFIX/");
   command->add_option("command", options->program.command, "The program and its arguments, after --")
-      ->required()
       ->type_name("COMMAND");
   command->add_option("--variable-prefix", options->program.variable_prefix, "Prefix for variable names")
       ->type_name("TEXT");
@@ -107,8 +146,8 @@ void add_run_command(CLI::App& root, Session& session) {
       "\nThe key server.max-threads becomes SERVER_MAXTHREADS, hosts[0].name becomes HOSTS_0_NAME.\n"
       "Exit status: the program's own; 128 + N if it was killed by signal N; 127 if it was not found.\n" +
       format_examples({
-          "config-center run --from prod/shop/application.yaml -- java -jar shop.jar",
-          "config-center run --from prod/shop/default/ --restart --splay 10s -- ./shop --port 80",
+          "config-center run prod/shop -- java -jar shop.jar",
+          "config-center run prod/shop --restart --splay 10s -- ./shop --port 80",
           "config-center run --from dev/shop/shop.properties -- env",
       }));
   set_handler(*command, session, [&session, options] { return run_with_configs(session, *options); });
