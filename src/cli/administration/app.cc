@@ -12,6 +12,7 @@
 #include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/structured_output.h"
+#include "cli/team_filter.h"
 #include "contract/scopes/applications.h"
 #include "contract/scopes/environments.h"
 
@@ -54,7 +55,7 @@ contract::PutApplicationRequest build_application_change(const AppOptions& optio
 }
 
 Result<> list_applications(Session& session, const AppOptions& options) {
-  TRY(const auto items, session.list_all(contract::kListApplications, {}, options.page));
+  TRY(const auto items, list_for_team(session, contract::kListApplications, {}, options.page));
   const ApplicationNameFormatter names(session);
   const bool has_teams =
       std::ranges::any_of(items, [](const Application& application) { return !application.team.empty(); });
@@ -67,7 +68,9 @@ Result<> list_applications(Session& session, const AppOptions& options) {
         return has_teams ? make_row(name, application.team, application.description, application.created_at)
                          : make_row(name, application.description, application.created_at);
       },
-      tr("no applications; the first publish creates one. To add one: config-center app add NAME"));
+      !options.page.team.empty()
+          ? tr("no applications of this team")
+          : tr("no applications; the first publish creates one. To add one: config-center app add NAME"));
 }
 
 Result<> show_application(Session& session, const std::string& name) {
@@ -185,6 +188,7 @@ void add_app_command(CLI::App& root, Session& session) {
   };
 
   CLI::App* command = add_command(*group, "list", "List applications");
+  add_team_option(*command, options->page.team);
   add_pagination_options(*command, options->page);
   command->footer(format_examples({"config-center app list"}));
   set_handler(*command, session, [&session, options] { return list_applications(session, *options); });

@@ -14,6 +14,7 @@
 #include "cli/option_validators.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
+#include "cli/team_filter.h"
 #include "cli/terminal.h"
 #include "contract/subscriptions/subscriptions.h"
 
@@ -78,7 +79,7 @@ std::string format_receiver_status(const contract::SubscriptionResponse& subscri
 }
 
 Result<> list_subscriptions(Session& session, const NotifyOptions& options) {
-  TRY(const auto items, session.list_all(contract::kListSubscriptions, {}, options.page));
+  TRY(const auto items, list_for_team(session, contract::kListSubscriptions, {}, options.page));
   return session.print(items.json, [&] {
     TextTable table(translate_table_headers({"NAME", "SCOPE", "FORM", "ADDRESS", "RECEIVER", "EVENTS"}));
     for (const contract::SubscriptionResponse& subscription : items)
@@ -225,6 +226,7 @@ void add_notify_command(CLI::App& root, Session& session) {
   };
 
   CLI::App* command = add_command(*group, "list", "List subscriptions and the state of their receivers");
+  add_team_option(*command, options->page.team);
   add_pagination_options(*command, options->page);
   command->footer(format_examples({"config-center notify list"}));
   set_handler(*command, session, [&session, options] { return list_subscriptions(session, *options); });

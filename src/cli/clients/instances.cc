@@ -15,12 +15,13 @@
 #include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
+#include "cli/team_filter.h"
 
 namespace cc::cli {
 namespace {
 
 struct InstancesOptions {
-  std::string scope;
+  std::string scope, team;
   ChangeNumber change = 0;
   bool only_behind = false, unused_keys = false;
 };
@@ -64,9 +65,11 @@ void report_refusal_reasons(Session& session, const std::vector<contract::Instan
   }
 }
 
-Result<> list_unused_keys(Session& session, const contract::ListInstancesRequest& filter) {
+Result<> list_unused_keys(Session& session, const contract::ListInstancesRequest& filter, const TeamFilter& team) {
   TRY(auto response, session.call(contract::kListUnusedKeys, {filter.address.value_or(filter.prefix.value_or(""))}));
-  const auto is_selected = [&](const std::string& address) { return address == filter.address.value_or(address); };
+  const auto is_selected = [&](const std::string& address) {
+    return address == filter.address.value_or(address) && team.accepts_config(address);
+  };
   api_client::ParsedResponse<std::vector<contract::UnusedKey>> rows{{}, boost::json::array()};
   for (std::size_t i = 0; i < response.items.size(); ++i) {
     if (!is_selected(response.items[i].address)) continue;
@@ -87,7 +90,8 @@ Result<> list_unused_keys(Session& session, const contract::ListInstancesRequest
 
 Result<> list_instances(Session& session, const InstancesOptions& options) {
   TRY(contract::ListInstancesRequest filter, parse_instance_filter(options.scope));
-  if (options.unused_keys) return list_unused_keys(session, filter);
+  TRY(const TeamFilter team, TeamFilter::load(session, options.team));
+  if (options.unused_keys) return list_unused_keys(session, filter, team);
   if (options.change != 0) filter.change = options.change;
   filter.page.limit = PageRequest::kMaxLimit;
   api_client::ParsedResponse<std::vector<contract::Instance>> rows{{}, boost::json::array()};
@@ -100,6 +104,7 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
   do {
     TRY(auto page, session.call(contract::kListInstances, filter));
     for (std::size_t i = 0; i < page.items.size(); ++i) {
+      if (!team.accepts(page.items[i])) continue;
       const std::string& application = page.items[i].application;
       if (filter.address && !application.empty() &&
           application != split_config_address(page.items[i].address).application)
@@ -191,6 +196,7 @@ void add_instances_command(CLI::App& root, Session& session) {
   command->add_option("--change", options->change, "Only instances that read a config of this change")
       ->type_name("N")
       ->excludes(scope);
+  add_team_option(*command, options->team);
   command->add_flag("--behind", options->only_behind, "Only instances with an outdated release");
   command->add_flag("--unused-keys", options->unused_keys, "List the keys that no running program takes instead")
       ->excludes("--change")

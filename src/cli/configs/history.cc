@@ -13,6 +13,7 @@
 #include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
+#include "cli/team_filter.h"
 #include "contract/configs/releases.h"
 
 namespace cc::cli {
@@ -84,13 +85,18 @@ Result<> print_config_history(Session& session, const HistoryOptions& options) {
 Result<> run_history(Session& session, const HistoryOptions& options) {
   constexpr std::size_t kDefaultChangeLimit = 20;
   TRY(const TimeRange period, parse_time_range(options.period, SystemClock().wall_time()));
-  contract::ListChangesRequest query{
-      .author = options.author, .emergency = options.emergency, .since = period.since, .until = period.until};
-  const bool is_filtered = query.since || query.until || query.emergency || !query.author.empty();
+  contract::ListChangesRequest query{.author = options.author,
+                                     .team = options.page.team,
+                                     .emergency = options.emergency,
+                                     .since = period.since,
+                                     .until = period.until};
+  const bool is_filtered =
+      query.since || query.until || query.emergency || !query.author.empty() || !query.team.empty();
   TRYV(set_change_scope(query, options.scope));
   if (!query.config.empty()) {
     if (!is_filtered) return print_config_history(session, options);
-    return usage_error(tr("--since, --until, --author and --emergency apply only to an environment or an application"));
+    return usage_error(
+        tr("--since, --until, --author, --team and --emergency apply only to an environment or an application"));
   }
   ListOptions page = options.page;
   if (page.limit == 0 && !query.since) page.limit = kDefaultChangeLimit;
@@ -107,10 +113,12 @@ void add_history_command(CLI::App& root, Session& session) {
   add_time_range_options(*command, options->period);
   command->add_option("--author", options->author, "Only actions by this user or access key")->type_name("NAME");
   command->add_flag("--emergency", options->emergency, "Only emergency publishes");
+  add_team_option(*command, options->page.team);
   add_pagination_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
   command->footer(format_examples({
       "config-center history --since 1h",
+      "config-center history prod --team sales",
       "config-center history prod/shop --emergency",
       "config-center history dev/shop/application.yaml",
       "config-center history dev/shop/application.yaml --limit 5 -o json",

@@ -6,6 +6,7 @@
 #include "cli/commands.h"
 #include "cli/i18n.h"
 #include "cli/session.h"
+#include "cli/team_filter.h"
 
 namespace cc::cli {
 namespace {
@@ -23,10 +24,9 @@ Result<> list_configs(Session& session, const ConfigListOptions& options) {
     return usage_error(tr("--content requires --search WORDS"));
   }
   TRY(const auto configs,
-      session.list_all(
-          contract::kListConfigs,
-          {.filter = scope, .search_text = options.search, .search_in = options.in_content ? "content" : ""},
-          options.page, options.read_consistency));
+      list_for_team(session, contract::kListConfigs,
+                    {.filter = scope, .search_text = options.search, .search_in = options.in_content ? "content" : ""},
+                    options.page, options.read_consistency));
   return session.print_list(
       configs,
       translate_table_headers(
@@ -48,11 +48,13 @@ void add_list_command(CLI::App& root, Session& session) {
   command->add_option("-s,--search", options->search, "Only configs whose address contains this text")
       ->type_name("WORDS");
   command->add_flag("--content", options->in_content, "Search the content instead of the addresses");
+  add_team_option(*command, options->page.team);
   add_pagination_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
   command->footer(format_examples({
       "config-center list",
       "config-center list prod/shop",
+      "config-center list prod --team sales",
       "config-center list prod --search redis --content",
       "config-center list dev --limit 50 -o json",
   }));

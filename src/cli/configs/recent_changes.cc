@@ -14,6 +14,7 @@
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
 #include "cli/suggestion.h"
+#include "cli/team_filter.h"
 #include "contract/scopes/environments.h"
 
 namespace cc::cli {
@@ -29,7 +30,8 @@ struct PendingItems {
 
 Result<> add_waiting_reviews(Session& session, const ListChangesRequest& query, PendingItems& pending) {
   const auto changes = session.list_all(
-      contract::kListChanges, {.environment = query.environment, .application = query.application, .waiting = true});
+      contract::kListChanges,
+      {.environment = query.environment, .application = query.application, .team = query.team, .waiting = true});
   if (!changes && changes.error().code == Code::permission_denied) return {};  // a viewer reviews nothing
   TRYV(changes);
   pending.reviews = changes->json.as_array();
@@ -42,9 +44,10 @@ Result<> add_waiting_reviews(Session& session, const ListChangesRequest& query, 
 
 // A gray release can be older than all listed changes.
 Result<> add_changes_in_progress(Session& session, const ListChangesRequest& query, PendingItems& pending) {
-  TRY(const auto changes,
-      session.list_all(contract::kListChanges,
-                       {.environment = query.environment, .application = query.application, .state = "in_progress"}));
+  TRY(const auto changes, session.list_all(contract::kListChanges, {.environment = query.environment,
+                                                                    .application = query.application,
+                                                                    .team = query.team,
+                                                                    .state = "in_progress"}));
   pending.in_progress = changes.json.as_array();
   for (const contract::ChangeResponse& change : changes) {
     pending.text += tr("in progress: change {} ({}/{}): {}", change.number, change.environment, change.application,
@@ -60,6 +63,7 @@ std::string format_freeze_reason(const std::string& reason) {
 
 bool query_covers_team(const ListChangesRequest& query, const contract::EffectiveTeamRules& team) {
   const auto in_application = [&](const std::string& config) { return config.starts_with(query.application + "/"); };
+  if (!query.team.empty() && query.team != team.team) return false;
   return query.application.empty() || std::ranges::count(team.applications, query.application) != 0 ||
          std::ranges::any_of(team.configs, in_application);
 }
@@ -150,6 +154,7 @@ Result<bool> has_any_change(Session& session, ListChangesRequest request) {
 
 // For a query without results. Deleted applications are known by their older changes.
 Result<> validate_query_names(Session& session, const ListChangesRequest& query) {
+  TRYV(TeamFilter::load(session, query.team));
   TRY(const bool scope_exists,
       has_any_change(session, {.environment = query.environment, .application = query.application}));
   if (!scope_exists) TRYV(session.validate_scopes());

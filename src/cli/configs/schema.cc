@@ -11,6 +11,7 @@
 #include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/structured_output.h"
+#include "cli/team_filter.h"
 #include "cli/terminal.h"
 #include "contract/schemas/schemas.h"
 
@@ -71,7 +72,7 @@ Result<> get_schema(Session& session, const SchemaOptions& options) {
 }
 
 Result<> list_schemas(Session& session, const SchemaOptions& options) {
-  TRY(const auto items, session.list_all(contract::kListSchemas, {}, options.page));
+  TRY(const auto items, list_for_team(session, contract::kListSchemas, {}, options.page));
   return session.print_list(
       items, translate_table_headers({"PATTERN", "REVISION", "SIZE", "AUTHOR", "TIME"}),
       [](const contract::SchemaInfo& info) {
@@ -140,6 +141,7 @@ void add_schema_command(CLI::App& root, Session& session) {
   set_handler(*command, session, [&session, options] { return get_schema(session, *options); });
 
   command = add_command(*group, "list", "List the patterns that have a schema");
+  add_team_option(*command, options->page.team);
   add_pagination_options(*command, options->page);
   command->footer(format_examples({"config-center schema list"}));
   set_handler(*command, session, [&session, options] { return list_schemas(session, *options); });

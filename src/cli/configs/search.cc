@@ -6,6 +6,7 @@
 #include "cli/commands.h"
 #include "cli/i18n.h"
 #include "cli/session.h"
+#include "cli/team_filter.h"
 
 namespace cc::cli {
 namespace {
@@ -33,9 +34,9 @@ std::string format_search_results(const std::vector<contract::ConfigInfo>& confi
 Result<> run_search(Session& session, const SearchOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
   TRY(const auto configs,
-      session.list_all(contract::kListConfigs,
-                       {.filter = scope, .search_text = options.text, .search_in = options.keys_only ? "keys" : "all"},
-                       options.page, options.read_consistency));
+      list_for_team(session, contract::kListConfigs,
+                    {.filter = scope, .search_text = options.text, .search_in = options.keys_only ? "keys" : "all"},
+                    options.page, options.read_consistency));
   return session.print(configs.json, [&] { return format_search_results(configs); });
 }
 
@@ -51,6 +52,7 @@ void add_search_command(CLI::App& root, Session& session) {
   command->add_option("prefix", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
       ->type_name("PREFIX");
   command->add_flag("--keys", options->keys_only, "Search keys only");
+  add_team_option(*command, options->page.team);
   add_pagination_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
   command->footer(format_examples({

@@ -22,6 +22,7 @@
 #include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/session.h"
+#include "cli/team_filter.h"
 #include "cli/terminal.h"
 #include "contract/configs/configs.h"
 #include "contract/configs/drafts.h"
@@ -138,7 +139,7 @@ Result<> run_draft_discard(Session& session, const DraftOptions& options) {
 Result<> list_drafts(Session& session, const DraftOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
   TRY(const auto drafts,
-      session.list_all(contract::kListDrafts, {.filter = scope}, options.page, options.read_consistency));
+      list_for_team(session, contract::kListDrafts, {.filter = scope}, options.page, options.read_consistency));
   return session.print_list(
       drafts, translate_table_headers({"CONFIG", "FORMAT", "FROM RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME"}),
       [](const Draft& draft) {
@@ -272,6 +273,7 @@ void add_draft_command(CLI::App& root, Session& session) {
   command = add_command(*group, "list", "List drafts");
   command->add_option("prefix", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
       ->type_name("PREFIX");
+  add_team_option(*command, options->page.team);
   add_pagination_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
   command->footer(format_examples({"config-center draft list", "config-center draft list dev/shop"}));

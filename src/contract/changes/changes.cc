@@ -508,6 +508,8 @@ RecordDescriptor describe(TypeTag<ListChangesRequest> tag) {
       query_param<&T::author>("author", "Only changes of this user or access key", R"("li")"),
       query_param<&T::config>("config", "Only changes that edit this config",
                               R"("prod/order-service/default/application.yaml")"),
+      query_param<&T::team>("team", "Only changes of the applications and shared configs that this team has now",
+                            R"("sales")"),
       query_param<&T::state>(
           "state",
           "Only these states, separated by commas. in_progress stands for rolling_out and paused, and active for these "

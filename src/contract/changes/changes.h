@@ -225,6 +225,7 @@ RecordDescriptor describe(TypeTag<StopChangeRequest>);
 struct ListChangesRequest {
   std::string environment{}, application{}, author{};
   std::string config{};  // Only changes that edit the config with this address.
+  std::string team{};    // Only changes of the applications and shared configs that this team has now.
   // Names of states, separated by commas. "active" stands for open and "in_progress", which stands for rolling_out
   // and paused. "baking" selects a part of the published ones. Empty means all.
   std::string state{};

@@ -124,6 +124,8 @@ class UserDirectory {
   const Users& users() const { return users_; }
   const AccessKeys& access_keys() const { return keys_; }
   const std::shared_ptr<const TeamByApplication>& application_teams() const { return organization_->application_teams; }
+  // Returns the teams of the shared application's configs, or null if it has none.
+  const std::shared_ptr<const TeamByConfigName>& config_teams() const { return organization_->config_teams; }
   const Caller& anonymous_caller() const { return *anonymous_; }
   // Returns the Application::shared_secret_environments of all applications that have some.
   const EnvironmentsByApplication& shared_secret_grants() const { return organization_->shared_secret_grants; }

@@ -13,6 +13,7 @@
 #include "documents/diff/diff.h"
 #include "documents/diff/diff_budget.h"
 #include "documents/diff/key_summary.h"
+#include "model/team.h"
 #include "server/service/authorization.h"
 #include "server/service/changes/change_access.h"
 #include "server/service/changes/merge_preview.h"
@@ -68,6 +69,27 @@ state::ChangeFilter make_change_filter(const ServiceContext& services, const Req
     }
   }
   return filter;
+}
+
+// Narrows `filter` to the team's applications and shared configs. Whoever may see these may also see their team.
+void limit_to_team(const identity::UserDirectory& directory, const std::string& team, state::ChangeFilter& filter) {
+  std::set<std::string> applications;
+  for (const auto& [application, owner] : *directory.application_teams())
+    if (owner == team) applications.insert(application);
+  const std::string& shared = directory.auth_policy().shared_application;
+  const auto& config_teams = directory.config_teams();
+  const auto is_owned = [&](const auto& entry) { return entry.second == team; };
+  if (config_teams && std::ranges::any_of(*config_teams, is_owned) && applications.insert(shared).second) {
+    filter.selects = [shared, config_teams, team](const ConfigAddress& address) {
+      return address.application != shared || find_governing_team(*config_teams, address.name) == team;
+    };
+  }
+  for (const auto& [environment, readable] : std::exchange(filter.scopes, {})) {
+    if (applications.contains(readable)) filter.scopes.emplace(environment, readable);
+    if (!readable.empty()) continue;
+    for (const std::string& application : applications)
+      filter.scopes.emplace(environment, application);
+  }
 }
 
 Result<> parse_state_filter(std::string_view text, state::ChangeFilter& filter) {
@@ -621,6 +643,7 @@ Task<Result<Page<ChangeResponse>>> list_changes(ServiceContext& services, const 
                                    request.application));
   }
   state::ChangeFilter filter = make_change_filter(services, ctx, request.environment, request.application);
+  if (!request.team.empty()) limit_to_team(*services.user_directory, request.team, filter);
   CO_TRYV(parse_state_filter(request.state, filter));
   if (request.waiting && ctx.caller->name.empty()) co_return Page<ChangeResponse>{};
   if (request.waiting) filter.waiting_for = ctx.caller->name;

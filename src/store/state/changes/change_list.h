@@ -32,6 +32,7 @@ struct ChangeFilter {
   // The configs whose edits the caller sees in changes that are open or closed, and in the others. A change without
   // such edits is omitted.
   VisibilityFilter visible_as_draft{}, visible{};
+  VisibilityFilter selects{};  // If set, a change must edit a visible config that this accepts.
   // In changes that are not open or closed, hides the configs that are secret, or were in that change.
   bool exclude_secrets = false;
   bool with_contents = false;  // Sets EditContext::before and EditContext::after.

@@ -182,6 +182,11 @@ class ChangeLister {
     const VisibilityFilter& visible = is_draft_like(change.state) ? filter_.visible_as_draft : filter_.visible;
     const auto is_visible = [&](const Edit& edit) { return !visible || visible(edit.address); };
     if (std::ranges::none_of(change.edits, is_visible)) return;
+    const auto is_selected = [&](const Edit& edit) { return is_visible(edit) && filter_.selects(edit.address); };
+    if (filter_.selects && std::ranges::none_of(change.edits, is_selected) &&
+        (has_edit_rows ||
+         std::ranges::none_of(load_release_edits(db_, change, total, filter_.exclude_secrets), is_selected)))
+      return;
     add_change_details(db_, policies_, filter_.now, change);
     if (!filter_.waiting_for.empty() && !is_waiting_for_user(db_, change, filter_.waiting_for)) return;
     if (has_edit_rows) {
