@@ -323,3 +323,24 @@ def test_each_directory_of_a_repository_prunes_only_its_own_configs(company):
     apply("one")
     for name, status in {"a.yaml": 200, "b.yaml": 404, "c.yaml": 200, "application.yaml": 200}.items():
         company.admin.get(config_path(f"prod/cart/default/{name}"), expect=status)
+
+
+def test_a_developer_key_follows_its_rollout_and_takes_it_back(company):
+    company.start_programs()
+    company.rules(approvals=1, steps={**SHORT_STEPS, "interval": "1h"})
+    key = company.admin.post("/v1/keys", {"environment": "prod", "role": "developer"}, expect=201).json()["key"]
+    company.job.variables["CONFIG_CENTER_TOKEN"] = key
+    company.commit("Raise the pool", {"cart/application.yaml": "pool: 20\n"})
+    company.run()
+    change = company.approve("cart")
+    company.expect_state(change, "rolling_out")
+    assert f"change {change['number']} (prod/cart) is rolling out" in company.run("--no-wait")
+
+    company.git("checkout", "-q", "HEAD~")
+    company.run()
+    assert read(company.admin, change)["state"] == "rolling_out"
+    company.git("checkout", "-q", "-")
+    company.revert()
+    company.run()
+    company.expect_state(change, "stopped")
+    company.expect_values("cart", {"pool": 10})
