@@ -5,8 +5,18 @@ import pytest
 
 from harness.client import Client, config_path
 from harness.errors import has_reason
+from harness.node import Node
 
 ADMIN_KEY = {"role": "admin", "expires_at": "2099-01-01T00:00:00Z"}
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    """It is the receiver of its own subscription."""
+    node = Node(tmp_path_factory.mktemp("admin-keys"), notifications_receivers="any").start()
+    yield node
+    node.stop()
+    node.check_log()
 
 
 def create_key(creator, body=ADMIN_KEY):

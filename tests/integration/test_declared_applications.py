@@ -78,7 +78,7 @@ def test_a_config_in_another_environment_declares_nothing(admin, cli, app):
     admin.publish(f"dev/{app}/default/a.yaml", b"a: 1\n")
     assert cli.json("app", "show", app)["undeclared"]
     for preview in (["--dry-run"], []):
-        refused = cli("promote", f"dev/{app}", "prod", "--yes", *preview, expect=1).stderr
+        refused = cli("promote", f"dev/{app}", "prod", *preview, expect=1).stderr
         assert has_reason(refused, "application_only_named")
     cli("team", "add", f"of-{app}")
     cli("app", "set", app, "--team", f"of-{app}")

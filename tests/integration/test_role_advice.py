@@ -19,7 +19,7 @@ COMMANDS = [
     "env set dev --description {app}",
     "env keys add {app}.host",
     "app set {app} --description new",
-    "app cluster add dev/{app}/east",
+    "app cluster add dev {app} east",
     "team set {app} --description new",
     "team rules {app} prod --approvals 1",
     "user disable {user} --yes",

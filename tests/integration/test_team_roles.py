@@ -90,8 +90,10 @@ def test_a_key_gets_no_more_than_its_creator_has(member, create_key, secret, app
     ):
         create_key(li, expect=403, **extra)
     li.post("/v1/keys", {"environment": "dev", "role": "viewer"}, expect=403)
-    for role in ("admin", "emergency", "secrets", "keys", "auditor"):
+    for role in ("emergency", "secrets", "keys"):
         create_key(li, expect=400, role=role)
+    for role in ("admin", "auditor"):
+        create_key(li, expect=403, role=role)
 
     created, program = create_key(li)
     assert created["delegated"] and not created["secrets"]
