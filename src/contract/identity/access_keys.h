@@ -23,6 +23,7 @@ struct AccessKeyResponse {
   bool in_use = false;
   std::vector<NodeId> missing_nodes{};  // nodes that did not respond, and may have seen a later use
   std::string replace_reason{};         // "creator_left" or "expires_soon" if the key should be replaced
+  bool can_read_shared_secrets = key.can_read_secrets && key.can_read_shared_secrets;
 };
 RecordDescriptor describe(TypeTag<AccessKeyResponse>);
 
@@ -38,6 +39,7 @@ struct CreateAccessKeyRequest {
   std::string name{};
   std::optional<std::string> apollo_secret{};  // in place of a new secret; it only signs requests
   std::string team{};                          // in place of `applications`
+  std::optional<bool> can_read_shared_secrets{};
 };
 RecordDescriptor describe(TypeTag<CreateAccessKeyRequest>);
 
@@ -46,6 +48,7 @@ struct CreateAccessKeyResponse {
   std::string token;  // the key itself; only a repeated request with the same idempotency key returns it again
   bool replayed = false;
   std::optional<WorkloadIdentityRule> workload = decode_workload_rule(key.secret_hash);
+  bool can_read_shared_secrets = key.can_read_secrets && key.can_read_shared_secrets;
 };
 RecordDescriptor describe(TypeTag<CreateAccessKeyResponse>);
 

@@ -19,7 +19,16 @@ RecordDescriptor describe(TypeTag<SchemaInfo> tag) {
                    "author": "zhang", "time": "2026-01-02T03:04:05.678Z", "size": 812})"},
       member<&T::pattern>("pattern", "The pattern of config addresses"),
       member<&T::revision>("revision").with_schema(kPositiveIntegerSchema), member<&T::author>("author"),
-      member<&T::time>("time"), member<&T::size>("size", "The size in bytes"));
+      member<&T::time>("time"), member<&T::size>("size", "The size in bytes"),
+      member<&T::content>("content", "Only with content=true: the schema as it was saved"));
+}
+
+RecordDescriptor describe(TypeTag<ListSchemasRequest> tag) {
+  using T = ListSchemasRequest;
+  return make_descriptor(tag, {},
+                         query_param<&T::with_content>(
+                             "content", "Also return the schemas. A page can then be shorter than its limit", "false"),
+                         flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<Page<SchemaInfo>> tag) {

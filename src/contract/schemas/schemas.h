@@ -1,6 +1,7 @@
 // JSON Schemas that published configs must satisfy.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,9 +14,16 @@ struct SchemaInfo {
   Revision revision = 0;
   Timestamp time{};
   std::uint64_t size = 0;
+  std::optional<std::string> content{};
 };
 RecordDescriptor describe(TypeTag<SchemaInfo>);
 RecordDescriptor describe(TypeTag<Page<SchemaInfo>>);
+
+struct ListSchemasRequest {
+  bool with_content = false;
+  PageRequest page{};
+};
+RecordDescriptor describe(TypeTag<ListSchemasRequest>);
 
 struct ReadSchemaRequest {
   ConfigAddress pattern;
@@ -79,7 +87,7 @@ inline constexpr std::string_view kSchemaOpenApiContent = R"({"application/schem
     "server": {"type": "object", "properties": {"port": {"type": "integer"}}, "required": ["port"]}},
   "required": ["server"]}}})";
 
-inline constexpr Operation<PageRequest, Page<SchemaInfo>> kListSchemas{
+inline constexpr Operation<ListSchemasRequest, Page<SchemaInfo>> kListSchemas{
     {.path = "/v1/schemas",
      .id = "listSchemas",
      .tag = "Configs",

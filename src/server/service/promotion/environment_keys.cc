@@ -25,7 +25,9 @@ Task<Result<EnvironmentKeyPatternsResponse>> find_environment_keys(ServiceContex
   EnvironmentKeyPatternsResponse found{.patterns = global_key_patterns(entries),
                                        .is_default = entries.empty() || !entries.front().application.empty()};
   for (EnvironmentSpecificKeyPatterns& entry : entries) {
-    if (!entry.application.empty() && ctx.caller->has_permission_anywhere(Permission::read, "", entry.application))
+    if (entry.application.empty()) continue;
+    if (ctx.caller->has_permission_anywhere(Permission::read, "", entry.application) ||
+        ctx.caller->has_permission_anywhere(Permission::inspect, "", entry.application))
       found.applications.push_back(std::move(entry));
   }
   co_return found;
@@ -70,7 +72,7 @@ std::vector<std::string> environment_specific_key_patterns(const std::vector<Env
 
 Task<Result<EnvironmentKeyPatternsResponse>> read_environment_key_patterns(ServiceContext& services,
                                                                            const RequestContext& ctx) {
-  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::environment_keys_list));
+  CO_TRYV(authorize_seeing_scope(services, ctx, AuditAction::environment_keys_list));
   co_return co_await find_environment_keys(services, ctx);
 }
 

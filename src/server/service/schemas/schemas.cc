@@ -42,8 +42,8 @@ Result<> authorize_schema(ServiceContext& services, const RequestContext& ctx, A
 
 bool can_see_schema(const identity::Caller& caller, const state::Schema& schema) {
   const ConfigAddressParts scope = split_config_address(schema.address_pattern);
-  return caller.has_permission_anywhere(Permission::read, literal_scope_part(std::string(scope.environment)),
-                                        literal_scope_part(std::string(scope.application)));
+  return caller.can_see_scope(literal_scope_part(std::string(scope.environment)),
+                              literal_scope_part(std::string(scope.application)));
 }
 
 // Published configs that match the pattern, if the caller may read them. Secret configs require permission to see them,
@@ -138,8 +138,9 @@ Task<Result<CommitResult>> delete_schema(ServiceContext& services, const Request
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestContext& ctx, const PageRequest& page) {
-  TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::schema_list));
+Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestContext& ctx,
+                                      const contract::ListSchemasRequest& request) {
+  TRYV(authorize_seeing_scope(services, ctx, AuditAction::schema_list));
   std::vector<SchemaInfo> items;
   for (const state::Schema& entry : services.schemas->items) {
     if (!can_see_schema(*ctx.caller, entry) || is_unlisted(services, *ctx.caller, entry.address_pattern)) continue;
@@ -149,15 +150,29 @@ Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestCon
                      .time = entry.updated_at,
                      .size = entry.content.size()});
   }
-  return paginate_by_name(
-      items, page, [](const SchemaInfo& info) { return info.pattern; }, [](const SchemaInfo&) { return true; });
+  const auto cut_page = [&](std::size_t limit) {
+    return paginate_by_name(
+        items, {.limit = limit, .cursor = request.page.cursor}, [](const SchemaInfo& info) { return info.pattern; },
+        [](const SchemaInfo&) { return true; });
+  };
+  TRY(Page<SchemaInfo> page, cut_page(request.page.limit));
+  if (!request.with_content) return page;
+  constexpr std::uint64_t kMaxPageBytes = 4 * schema::kMaxSchemaBytes;
+  std::size_t count = 0;
+  for (std::uint64_t bytes = 0; count < page.items.size() && bytes < kMaxPageBytes; ++count)
+    bytes += page.items[count].size;
+  if (count < page.items.size()) {
+    TRY(page, cut_page(count));
+  }
+  for (SchemaInfo& info : page.items)
+    info.content = services.schemas->items.find(info.pattern)->content;
+  return page;
 }
 
 Result<state::Schema> read_schema(ServiceContext& services, const RequestContext& ctx,
                                   const ConfigAddress& address_pattern) {
   const std::string text = address_pattern.to_string();
-  TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::schema_read,
-                              literal_scope_part(address_pattern.environment),
+  TRYV(authorize_seeing_scope(services, ctx, AuditAction::schema_read, literal_scope_part(address_pattern.environment),
                               literal_scope_part(address_pattern.application)));
   const state::Schema* const found = services.schemas->items.find(text);
   if (found == nullptr) return fail(errors::NoSchemaApplies{.key = text});

@@ -34,8 +34,9 @@ Task<Result<CommitResult>> delete_schema(ServiceContext& services, const Request
                                          const ConfigAddress& address_pattern,
                                          std::optional<ExpectedRevision> expected_revision);
 
-// Lists the schemas of scopes in which the caller may read configs.
-Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestContext& ctx, const PageRequest& page);
+// Lists the schemas of scopes that the caller may read or inspect.
+Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestContext& ctx,
+                                      const contract::ListSchemasRequest& request);
 Result<state::Schema> read_schema(ServiceContext& services, const RequestContext& ctx,
                                   const ConfigAddress& address_pattern);
 

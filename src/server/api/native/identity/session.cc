@@ -61,7 +61,7 @@ Task<Result<http::Response>> get_session(ServiceContext& services, const Request
   const bool is_user = caller.kind == identity::Caller::Kind::user;
   SessionReply reply =
       session_reply(services, is_user ? services.user_directory->find_user(caller.name) : nullptr, caller.expires_at);
-  if (caller.has_permission_anywhere(Permission::read))  // also access keys, and anonymous readers
+  if (caller.can_see_scope())  // also access keys, and anonymous readers
     reply.body.shared_application = services.user_directory->auth_policy().shared_application;
   http::Response response = encode_response(contract::kGetSession, ctx, &reply.body, reply.metadata);
   mark_response_if_stale(services, response);
