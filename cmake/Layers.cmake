@@ -18,7 +18,7 @@ set(CC_LIBRARY_DIRS
   server/identity server/ldap server/archive server/redis server/backup server/notifications server/service server/rollout server/api server/node
   api_client agent importers
   operations/deploy operations/playground
-  cli)
+  cli/access cli)
 
 set(CC_LAYER_base "")
 set(CC_LAYER_model base)
@@ -50,7 +50,8 @@ set(CC_LAYER_agent base model documents http contract api_client)
 set(CC_LAYER_importers base model documents http curl contract api_client)
 set(CC_LAYER_deploy base model documents monitoring backup)
 set(CC_LAYER_playground base model deploy)
-set(CC_LAYER_cli base model documents lint schema http monitoring identity backup node agent importers deploy playground contract api_client)
+set(CC_LAYER_access base model documents lint schema http ldap notifications contract api_client)
+set(CC_LAYER_cli base model documents lint schema http monitoring identity backup node agent importers deploy playground contract api_client access)
 
 set(CC_EXTERNAL_base spdlog/ sodium openssl/ boost/asio/ssl archive.h archive_entry.h boost/process zlib zstd unicode/)
 set(CC_EXTERNAL_model absl/)

@@ -1,7 +1,11 @@
+#include <algorithm>
+
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "cli/language.h"
 #include "cli/name_validation.h"
+#include "cli/session.h"
+#include "contract/identity/login.h"
 
 namespace cc::cli {
 namespace {
@@ -49,6 +53,7 @@ constexpr CommandSpec kAdministrationCommands[] = {
     {"key", add_access_key_command, "Manage access keys"},
     {"env", add_env_command, "Manage environments"},
     {"app", add_app_command, "Manage applications and mappings"},
+    {"access", add_access_command, "Keep teams, roles and rules in files"},
     {"notify", add_notify_command, "Manage notifications"},
     {"audit", add_audit_command, "Show the audit log"},
     {"ldap", add_ldap_command, "Troubleshoot LDAP login"},
@@ -74,6 +79,14 @@ constexpr CommandGroup kCommandGroups[] = {
     {"Servers", kServerCommands},
 };
 
+bool has_emergency_role(Session& session, std::string_view environment) {
+  const auto caller = session.call(contract::kWhoAmI);
+  return caller && std::ranges::any_of(caller->grants, [&](const Grant& grant) {
+           return grant_allows(grant, Permission::emergency) &&
+                  (grant.scope.environment.empty() || grant.scope.environment == environment);
+         });
+}
+
 }  // namespace
 
 int run_cli(int argc, char** argv) {
@@ -92,7 +105,8 @@ int run_cli(int argc, char** argv) {
            "A TIME is 2026-12-24, 2026-12-24T22:00 (local), 2026-12-24T22:00+01:00, or a duration: 30m, 24h, 7d.\n",
        .help_footer = "Every server has the documentation at /docs/: http://127.0.0.1:8848/docs/\n",
        .validate_scopes = validate_scope_args,
-       .add_name_suggestion = add_name_suggestion});
+       .add_name_suggestion = add_name_suggestion,
+       .may_use_emergency = has_emergency_role});
 }
 
 }  // namespace cc::cli

@@ -48,6 +48,7 @@ void add_roles_command(CLI::App& parent, Session& session);
 void add_whoami_command(CLI::App& parent, Session& session);
 void add_logout_command(CLI::App& parent, Session& session);
 void add_team_command(CLI::App& root, Session& session);
+void add_access_command(CLI::App& root, Session& session);
 void add_access_key_command(CLI::App& root, Session& session);
 void add_env_command(CLI::App& root, Session& session);
 void add_env_keys_command(CLI::App& parent, Session& session);
