@@ -650,8 +650,8 @@ def test_only_people_and_editors_get_ciphertext_or_a_mask(node, admin, viewer, a
     person = Command(tmp_path / "viewer", node, CONFIG_CENTER_TOKEN=viewer.token)
     assert "SEALED(" in person("get", config_with_secret).stdout
     assert "SEALED(" in person("get", config_with_secret, "password", "--encrypted").stdout
-    for for_a_program in (["password"], ["--output-file", tmp_path / "file"]):
-        assert "--encrypted" in person("get", config_with_secret, *for_a_program, expect=1).stderr
+    assert "--encrypted" in person("get", config_with_secret, "--output-file", tmp_path / "file", expect=1).stderr
+    assert "the role secrets" in person("get", config_with_secret, "password", expect=1).stderr
 
 
 def test_set_takes_the_output_of_seal(node, admin, cli, tmp_path):
