@@ -174,40 +174,6 @@ test("a global administrator creates an access key that administers, and it must
   await page.getByRole("row", { name: /role admin/ }).waitFor();
 });
 
-test("a team's quick rollback is turned on, and needs no review", async () => {
-  await console.node.request("PUT", "environments/quick", {});
-  await console.node.request("PUT", "teams/flags", {});
-  await console.node.request("PUT", "applications/flags", { team: "flags" });
-  for (const content of ["on: false\n", "on: true\n"])
-    await console.node.request("PUT", "configs/quick/flags/default/a.properties", content);
-  await console.node.request("PUT", "environments/quick", { approvals: 1 });
-  await console.node.request("PUT", "teams/flags/rules/quick", { quick_rollback: true });
-  const page = await console.open("/settings?tab=environments");
-  await page.getByRole("switch", { name: "quick accepts only declared applications" }).click({ force: true });
-  await page.getByRole("switch", { name: "Quick rollbacks in quick" }).click({ force: true });
-  await page.getByRole("button", { name: "Allow quick rollbacks" }).click();
-  await eventually("both rules are stored", async () => {
-    const rules = await console.node.request<Record<string, unknown>>("GET", "environments/quick");
-    return rules["declared_applications_only"] === true && rules["allow_quick_rollback"] === true;
-  });
-  const { change } = await console.node.request<{ change: { number: number } }>("GET", "rollback?scope=quick/flags");
-  const changePage = await console.open(`/changes/${change.number}`);
-  await changePage.getByRole("button", { name: /^Roll back/ }).click();
-  await changePage.getByText("lets you roll back the latest change at once").waitFor();
-  await changePage
-    .getByRole("dialog")
-    .getByRole("button", { name: /^Roll back/ })
-    .click();
-  await eventually(
-    "it is rolled back",
-    async () => (await console.node.request("GET", "configs/quick/flags/default/a.properties")) === "on: false\n",
-  );
-  await console.node.request("PUT", "environments/quick", { approvals: 0 });
-  await console.node.request("DELETE", "configs/quick/flags/default/a.properties");
-  for (const path of ["applications/flags", "teams/flags", "environments/quick"])
-    await console.node.request("DELETE", path);
-});
-
 test("a user with the role keys creates a key with no more than their own permissions", async () => {
   await console.node.addUser("sun", password, { role: "publisher", environment: "dev", application: "shop" });
   await console.node.request("POST", "users/sun/grants", { role: "keys", environment: "dev", application: "shop" });
@@ -356,4 +322,34 @@ test("an auditor is led to who has access, and not to configs", async () => {
   await page.getByRole("button", { name: "Export as CSV" }).waitFor();
   assert.equal(await page.getByRole("tab").count(), 2);
   assert.equal(await page.getByText("The request failed").count(), 0);
+});
+
+test("a team's quick rollback is turned on, and needs no review", async () => {
+  await console.node.request("PUT", "environments/quick", {});
+  await console.node.request("PUT", "teams/flags", {});
+  await console.node.request("PUT", "applications/flags", { team: "flags" });
+  for (const content of ["on: false\n", "on: true\n"])
+    await console.node.request("PUT", "configs/quick/flags/default/a.properties", content);
+  await console.node.request("PUT", "environments/quick", { approvals: 1 });
+  await console.node.request("PUT", "teams/flags/rules/quick", { quick_rollback: true });
+  const page = await console.open("/settings?tab=environments");
+  await page.getByRole("switch", { name: "quick accepts only declared applications" }).click({ force: true });
+  await page.getByRole("switch", { name: "Quick rollbacks in quick" }).click({ force: true });
+  await page.getByRole("button", { name: "Allow quick rollbacks" }).click();
+  await eventually("both rules are stored", async () => {
+    const rules = await console.node.request<Record<string, unknown>>("GET", "environments/quick");
+    return rules["declared_applications_only"] === true && rules["allow_quick_rollback"] === true;
+  });
+  const { change } = await console.node.request<{ change: { number: number } }>("GET", "rollback?scope=quick/flags");
+  const changePage = await console.open(`/changes/${change.number}`);
+  await changePage.getByRole("button", { name: /^Roll back/ }).click();
+  await changePage.getByText("lets you roll back the latest change at once").waitFor();
+  await changePage
+    .getByRole("dialog")
+    .getByRole("button", { name: /^Roll back/ })
+    .click();
+  await eventually(
+    "it is rolled back",
+    async () => (await console.node.request("GET", "configs/quick/flags/default/a.properties")) === "on: false\n",
+  );
 });

@@ -173,6 +173,7 @@ std::string format_rollback_preview(const contract::RollbackPreview& preview) {
     text += format_config_diff_summary(config);
   if (const std::uint64_t more = preview.config_count - preview.configs.size(); more != 0)
     text += "  " + tr_plural(more, "and {} other config", "and {} other configs", more) + '\n';
+  if (preview.is_quick) text += "  " + tr("quick rollback: the team's rule lets it pass approvals and freeze times\n");
   return text + format_warning_lines(preview.unreverted_change_warnings);
 }
 
@@ -180,7 +181,7 @@ std::string format_rollback_preview(const contract::RollbackPreview& preview) {
 Result<> print_rollback_dry_run(Session& session, const api_client::ParsedResponse<contract::RollbackPreview>& preview,
                                 const std::string& dry_run_message) {
   boost::json::object output{{"dry_run", true}, {"would", format_would_field(dry_run_message)}};
-  for (const char* name : {"change", "configs", "stops", "not_undone", "old_passwords", "kept_passwords"}) {
+  for (const char* name : {"change", "configs", "quick", "stops", "not_undone", "old_passwords", "kept_passwords"}) {
     if (const auto* value = preview.json.as_object().if_contains(name)) output[name] = *value;
   }
   return session.print(output, format_dry_run(dry_run_message));
