@@ -1,9 +1,11 @@
 #include <algorithm>
+#include <utility>
 
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "cli/language.h"
 #include "cli/name_validation.h"
+#include "cli/role_advice.h"
 #include "cli/session.h"
 #include "contract/identity/login.h"
 
@@ -36,6 +38,7 @@ constexpr CommandSpec kReleaseCommands[] = {
     {"promote", add_promote_command, "Copy configs to another environment"},
     {"apply", add_apply_command, "Publish a directory or zip file"},
     {"export", add_export_command, "Write configs to a directory or zip file"},
+    {"access", add_access_command, "Keep teams, roles and rules in files"},
     {"migrate", add_migrate_command, "Migrate from Apollo, Nacos and others"},
 };
 
@@ -53,7 +56,6 @@ constexpr CommandSpec kAdministrationCommands[] = {
     {"key", add_access_key_command, "Manage access keys"},
     {"env", add_env_command, "Manage environments"},
     {"app", add_app_command, "Manage applications and mappings"},
-    {"access", add_access_command, "Keep teams, roles and rules in files"},
     {"notify", add_notify_command, "Manage notifications"},
     {"audit", add_audit_command, "Show the audit log"},
     {"ldap", add_ldap_command, "Troubleshoot LDAP login"},
@@ -78,6 +80,10 @@ constexpr CommandGroup kCommandGroups[] = {
     {"Administration", kAdministrationCommands},
     {"Servers", kServerCommands},
 };
+
+Error add_role_and_name_advice(Session& session, const CLI::App& command, Error error) {
+  return add_name_suggestion(session, command, with_role_for_command(std::move(error), command));
+}
 
 bool has_emergency_role(Session& session, std::string_view environment) {
   const auto caller = session.call(contract::kWhoAmI);
@@ -105,7 +111,7 @@ int run_cli(int argc, char** argv) {
            "A TIME is 2026-12-24, 2026-12-24T22:00 (local), 2026-12-24T22:00+01:00, or a duration: 30m, 24h, 7d.\n",
        .help_footer = "Every server has the documentation at /docs/: http://127.0.0.1:8848/docs/\n",
        .validate_scopes = validate_scope_args,
-       .add_name_suggestion = add_name_suggestion,
+       .add_name_suggestion = add_role_and_name_advice,
        .may_use_emergency = has_emergency_role});
 }
 
