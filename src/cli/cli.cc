@@ -21,7 +21,6 @@
 #include "cli/i18n.h"
 #include "cli/option_advice.h"
 #include "cli/option_validators.h"
-#include "cli/role_advice.h"
 #include "cli/session.h"
 #include "cli/short_address.h"
 #include "cli/terminal.h"
@@ -100,8 +99,7 @@ Result<int> invoke_command(const CLI::App& command, Session& session, const Prog
   try {
     Result<int> status = session.command_handler();
     if (status || program.add_name_suggestion == nullptr) return status;
-    return fail(
-        program.add_name_suggestion(session, command, with_role_for_command(std::move(status).error(), command)));
+    return fail(program.add_name_suggestion(session, command, std::move(status).error()));
   } catch (const std::exception& e) {
     if (!session.has_sent_request()) return fail(Code::internal, e.what());
     TRY(const std::string url, session.current_server_url());
