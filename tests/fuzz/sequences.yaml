@@ -104,6 +104,7 @@ headers:
   - "\nX-Config-Pipeline: repository=$text&commit=abc&run=$text&force=$flag"
   - "\nX-Request-Id: $idempotency_key\nUser-Agent: $text"
 comment: ['3 * ', comment=$text]
+commit: [aaaaaaaaaaaa, bbbbbbbbbbbb, cccccccccccc]
 
 # --- configs ---
 
@@ -151,6 +152,13 @@ transfer:
     zip
     default/application.yaml=$content
     $cluster/a.txt=$content
+  - |-
+    <pipeline|$user> POST /v1/import/<prod|$env>/<shop|$app>?force=<false|false|$flag>&keep_going=$flag&$comment
+    X-Config-Pipeline: repository=https://git.example/<configs|configs|other>&commit=$commit&run=https://git.example/jobs/1
+
+    zip
+    default/application.yaml=$content
+    .config-center.json={"git": {"commits": [{"hash": "$commit", "parents": ["$commit"], "subject": "$text", "authors": [{"name": "<ann|bob>", "email": ""}]}], "time": <1|2|4000000000>}}
   - |-
     admin POST /v1/import/$env/$app?migration=true&source=nacos:$text&force=$flag$headers
 

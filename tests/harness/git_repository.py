@@ -26,10 +26,12 @@ class Repository:
         ).strip()
 
     def commit(self, message, files, **kwargs):
-        """`files` maps "environment/application/name" to a content, or to None to delete it. Returns the hash."""
+        """`files` maps "environment/application/name" to a content, or to None to delete it. Names below "access/"
+        are plain paths. Returns the hash."""
         for name, content in files.items():
             parts = name.split("/")
-            file = self.directory.joinpath(*parts[:2], *(["default"] if parts[2:] else []), *parts[2:])
+            cluster = ["default"] if parts[2:] and parts[0] != "access" else []
+            file = self.directory.joinpath(*parts[:2], *cluster, *parts[2:])
             file.parent.mkdir(parents=True, exist_ok=True)
             if content is None:
                 file.unlink()

@@ -2,56 +2,20 @@
 
 Each of these works alone in other tests. Together, ordinary work must need no --force and no emergency."""
 
-import contextlib
-import http.client
 import subprocess
-import threading
 
 import pytest
 
 from harness.changes import CHANGES, read, review
-from harness.client import Client, config_path, log_in
+from harness.client import config_path, log_in
 from harness.command import Command
 from harness.errors import has_reason
 from harness.node import wait_until
+from harness.refusing_program import REASON, Program
 
 TEAMS = {"cart": "sales", "billing": "payments"}
 CART = "prod/cart/default/application.yaml"
-REASON = "pool must be positive"
 SHORT_STEPS = {"instances": 1, "percents": [100], "interval": "2s"}
-
-
-class Program(threading.Thread):
-    """An instance that follows the protocol of the libraries, and refuses a pool below 1."""
-
-    def __init__(self, node, key, application, name):
-        super().__init__(name=name, daemon=True)
-        self.node, self.key, self.application = node, key, application
-        self.values, self.offered, self.stopping = None, [], threading.Event()
-
-    def run(self):
-        body = {}
-        while not self.stopping.is_set():
-            client = Client(self.node, self.key, validate=False)
-            with contextlib.closing(client), contextlib.suppress(OSError, http.client.HTTPException):
-                while not self.stopping.is_set() and self.poll(client, body):
-                    pass
-            self.stopping.wait(0.2)
-
-    def poll(self, client, body):
-        path = f"/v1/merged/prod/{self.application}/default"
-        response = client.post(path, body, headers={"X-Config-Instance": self.name})
-        if response.status != 200:
-            return response.status < 400
-        snapshot = response.json()
-        body.update(after=snapshot["cursor"], wait="2s")
-        self.offered.append(snapshot["values"])
-        if snapshot["values"].get("pool", 1) < 1:
-            body["refusal"] = REASON
-        else:
-            body.pop("refusal", None)
-            body["applied"], self.values = snapshot["cursor"], snapshot["values"]
-        return True
 
 
 class Company:
@@ -242,13 +206,11 @@ def test_a_later_commit_supersedes_its_rollout_and_a_rerun_joins_it(company):
     assert numbers[0] == numbers[1] < numbers[2] < numbers[3]
 
 
-def test_a_frozen_application_is_refused_by_itself_and_invalid_files_refuse_all(company):
+def test_a_frozen_application_is_refused_by_itself(company):
     freeze = {"from": "2020-01-01T00:00:00Z", "until": "2099-01-01T00:00:00Z"}
     company.admin.put("/v1/teams/sales/rules/prod", {"freezes": [freeze]}, expect=200)
     billing = "prod/billing/default/application.yaml"
-    company.commit("Both", {"cart/application.yaml": "pool: [\n", "billing/application.yaml": "retries: 4\n"})
-    assert has_reason(company.run(expect=1), "import_files_invalid")
-    company.commit("Valid", {"cart/application.yaml": "pool: 20\n"})
+    company.commit("Both", {"cart/application.yaml": "pool: 20\n", "billing/application.yaml": "retries: 4\n"})
     assert has_reason(company.run("--dry-run", expect=1), "environment_frozen")
     assert company.admin.read(billing).text == "retries: 3\n"
     assert has_reason(company.run(expect=1), "environment_frozen")

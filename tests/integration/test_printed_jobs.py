@@ -30,6 +30,8 @@ def test_one_team_holds_up_no_other(system, make_node, tmp_path):
     secrets = {
         f"CONFIG_CENTER_{name}": admin.post("/v1/keys", key, expect=201).json()["key"] for name, key in keys.items()
     }
+    # A repository without access files needs no keys for them.
+    secrets |= {"CONFIG_CENTER_AUDITOR": "", "CONFIG_CENTER_ADMIN": ""}
     repository = Repository(tmp_path / "git")
     jobs = system(node, repository, secrets)
 
@@ -40,7 +42,7 @@ def test_one_team_holds_up_no_other(system, make_node, tmp_path):
         review(reviewer, admin.items(CHANGES, application=application, state="open")[0])
 
     first = repository.commit("First", in_both("cart", "pool: 1\n") | in_both("billing", "retries: 1\n"))
-    for job in "publish", "outcome", "prod":
+    for job in "access", "publish", "prune-access", "outcome", "prod":
         jobs.run(job, first, "0" * 40)
     assert value("prod", "cart") == "pool: 1\n"
 

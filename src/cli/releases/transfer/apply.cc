@@ -12,6 +12,7 @@
 #include "base/text/decode_text.h"
 #include "base/text/table.h"
 #include "base/zip.h"
+#include "cli/access/declarations.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/git_source.h"
@@ -36,7 +37,7 @@ namespace {
 constexpr int kApplyDifferencesStatus = 4;
 
 struct ApplyOptions : ImportOptions {
-  std::string since, after;
+  std::string since, after, access_directory;
   bool markdown = false, exit_code = false;
 };
 
@@ -66,7 +67,11 @@ Result<> decode_files(const ImportOptions& options, ConfigTree& tree) {
     if (!matches) return usage_error(tr("--encoding {}: no file matches", spec));
   }
   for (ZipEntry& entry : tree.entries) {
-    Result<std::string> text = decode_text(std::move(entry.content), encodings[entry.name]);
+    Result<std::string> text = decode_text(entry.content, encodings[entry.name]);
+    // The server finds the same problem, and refuses only that application of a pipeline.
+    if (!text && encodings[entry.name].empty() && !options.as_drafts &&
+        (options.keep_going || !make_ci_pipeline_header(options.source_path, false).empty()))
+      continue;
     if (!text) return fail(std::move(text).error().with_context(entry.name));
     entry.content = *std::move(text);
   }
@@ -240,6 +245,7 @@ std::optional<std::set<std::string>> find_changed_applications(Session& session,
 Result<std::set<std::string>> find_unfinished_applications(Session& session, const ApplyOptions& options) {
   ImportOptions earlier;
   earlier.source_path = options.after;
+  earlier.keep_going = true;
   earlier.read_options = options.read_options;
   earlier.exclude_patterns = options.exclude_patterns;
   earlier.encodings = options.encodings;
@@ -254,7 +260,10 @@ Result<std::set<std::string>> find_unfinished_applications(Session& session, con
   if (!scope.cluster.empty()) tree = prefix_tree(scope.cluster, std::move(tree));
   TRY(const ImportResult preview,
       preview_import(session, earlier, scope.environment, scope.application, std::move(tree)));
-  return find_differing_applications(preview);
+  std::set<std::string> unfinished = find_differing_applications(preview);
+  for (const contract::ImportConflict& refused : preview.refused_applications)
+    unfinished.insert(refused.address.substr(refused.address.find('/') + 1));
+  return unfinished;
 }
 
 // An access key is for one environment, so the earlier one may need another. A session takes its token from the
@@ -293,6 +302,22 @@ Result<> select_applications(Session& session, ApplyOptions& options, const Addr
   if (!options.prune) return {};
   TRY(const auto deleted, mark_pruned_configs(session, options, scope, is_left_out, tree));
   return confirm_pruning(session, options, deleted);
+}
+
+// For --access.
+Result<> read_planned_access(const Session& session, ApplyOptions& options) {
+  if (!session.dry_run)
+    return usage_error(
+        tr("--access is only for previews. To apply the access files, run: config-center access apply {}",
+           options.access_directory));
+  TRY(const access_files::Declarations declarations, access_files::read_declarations(options.access_directory));
+  contract::PlannedAccess access;
+  for (const auto& [name, application] : declarations.applications)
+    access.applications.push_back({.name = name, .parsers = application.parsers});
+  for (const auto& [pattern, content] : declarations.schemas)
+    access.schemas.push_back({.pattern = pattern, .content = content});
+  options.access = std::make_shared<const contract::PlannedAccess>(std::move(access));
+  return {};
 }
 
 Result<> print_markdown(Session& session, const std::string& text) {
@@ -345,6 +370,7 @@ Result<int> apply_tree(Session& session, ApplyOptions& options, bool& is_printed
   }
   session.dry_run = session.dry_run || options.markdown || options.exit_code;
   options.keep_going = options.markdown || !options.since.empty();
+  if (!options.access_directory.empty()) TRYV(read_planned_access(session, options));
   const bool is_dry_run = session.dry_run;
   if (is_dry_run && !options.as_drafts && !options.markdown) options.show_diff = true;
   TRY(const AddressFilter scope, begin_import(session, options));
@@ -384,6 +410,11 @@ void add_pipeline_options(CLI::App& command, ApplyOptions& options) {
       ->type_name("COMMIT");
   command
       .add_option("--after", options.after, "Leave out applications whose files in this directory are not published")
+      ->excludes("--draft")
+      ->type_name("DIR");
+  command
+      .add_option("--access", options.access_directory,
+                  "Preview with the schemas and applications that these access files declare")
       ->excludes("--draft")
       ->type_name("DIR");
   command

@@ -10,6 +10,7 @@
 #include "cli/changes/change_wait.h"
 #include "cli/releases/transfer/config_tree.h"
 #include "contract/configs/commit_history.h"
+#include "contract/configs/planned_access.h"
 
 namespace cc::cli {
 
@@ -29,6 +30,7 @@ struct ImportOptions {
   bool is_part = false;          // the tree is a part of a larger one
   bool keep_going = false;       // as in contract::ImportParams
   std::shared_ptr<const contract::CommitHistory> history;  // null if the files are from no commit
+  std::shared_ptr<const contract::PlannedAccess> access;   // null without --access
 
   bool is_migration() const { return !migration_source.empty(); }
 };

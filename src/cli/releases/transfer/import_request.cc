@@ -54,29 +54,30 @@ Error append_file_errors(Error error) {
   return std::move(error).with_advice(others);
 }
 
-// Returns the manifest with the history of the files below `prefix`.
-std::string serialize_manifest_with_history(const ExportManifest& manifest, contract::CommitHistory history,
-                                            const std::string& prefix) {
+// Returns the history of the files below `prefix`.
+contract::CommitHistory narrow_history(contract::CommitHistory history, const std::string& prefix) {
   for (contract::GitCommit& commit : history.commits) {
     std::erase_if(commit.files, [&](const contract::CommittedFile& file) { return !file.address.starts_with(prefix); });
     if (!commit.files.empty() || &commit == &history.commits.front()) continue;
     commit.subject.clear();
     commit.authors.clear();
   }
-  // The member follows the opening brace.
-  return serialize_manifest(manifest).insert(1, fmt::format(R"("{}": {},)", contract::kCommitHistoryMember,
-                                                            boost::json::serialize(contract::to_json(history))));
+  return history;
 }
 
 Result<ImportResult> send_zip(Session& session, const ImportOptions& options, const std::string& environment,
                               const std::string& application, ConfigTree& tree) {
   const std::size_t count = tree.entries.size();
-  if (options.history) {
+  if (options.history || options.access || !tree.manifest.empty()) {
+    std::string manifest = serialize_manifest(tree.manifest);
+    const auto add_member = [&](std::string_view name, const boost::json::value& value) {
+      manifest.insert(1, fmt::format(R"("{}": {},)", name, boost::json::serialize(value)));  // After the opening brace.
+    };
     const std::string prefix = environment + "/" + (application.empty() ? "" : application + "/");
-    tree.entries.push_back({std::string(kExportManifestFileName),
-                            serialize_manifest_with_history(tree.manifest, *options.history, prefix)});
-  } else if (!tree.manifest.empty()) {
-    tree.entries.push_back({std::string(kExportManifestFileName), serialize_manifest(tree.manifest)});
+    if (options.history)
+      add_member(contract::kCommitHistoryMember, contract::to_json(narrow_history(*options.history, prefix)));
+    if (options.access) add_member(contract::kPlannedAccessMember, contract::to_json(*options.access));
+    tree.entries.push_back({std::string(kExportManifestFileName), std::move(manifest)});
   }
   auto encoded = write_zip(tree.entries);
   tree.entries.resize(count);

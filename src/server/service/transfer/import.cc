@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "model/migration.h"
 #include "server/service/authorization.h"
@@ -50,9 +53,10 @@ Result<> check_import_request(ServiceContext& services, const RequestContext& ct
 
 // The files are compared together, although they may take several commands.
 Task<Result<WarningsByAddress>> check_effects(ServiceContext& services, const RequestContext& ctx,
-                                              const ImportPlan& plan, bool is_export) {
+                                              const std::vector<const ImportFile*>& files, bool is_export) {
   WarningCollector effects;
-  for (const ImportFile& file : plan.files) {
+  for (const ImportFile* const each : files) {
+    const ImportFile& file = *each;
     if (file.is_removal()) {
       effects.add_deletion(file.edit.address);
     } else {
@@ -63,6 +67,29 @@ Task<Result<WarningsByAddress>> check_effects(ServiceContext& services, const Re
   CO_TRYV(effects.check_merges(
       ctx, is_export ? WarningCollector::Source::export_files : WarningCollector::Source::directory));
   co_return effects.take_warnings();
+}
+
+// Adds to ImportPlan::invalid_applications, if the import allows that. Most imports need only the first comparison.
+Task<Result<WarningsByAddress>> check_plan_effects(ServiceContext& services, const RequestContext& ctx,
+                                                   const ImportParams& params, ImportPlan& plan, bool is_export) {
+  std::vector<const ImportFile*> all;
+  std::map<std::string, std::vector<const ImportFile*>> by_application;
+  for (const ImportFile& file : plan.files) {
+    all.push_back(&file);
+    by_application[file.edit.address.application].push_back(&file);
+  }
+  Result<WarningsByAddress> together = co_await check_effects(services, ctx, all, is_export);
+  if (together || !isolates_invalid_files(ctx, params)) co_return together;
+  WarningsByAddress warnings;
+  for (const auto& [application, files] : by_application) {
+    Result<WarningsByAddress> own = co_await check_effects(services, ctx, files, is_export);
+    if (own) {
+      warnings.merge(*own);
+    } else {
+      plan.invalid_applications.emplace(application, std::move(own).error());
+    }
+  }
+  co_return warnings;
 }
 
 }  // namespace
@@ -102,7 +129,7 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
   }
   WarningsByAddress effects;
   if (!params.migration && !plan.export_conflict) {
-    CO_TRY(effects, co_await check_effects(services, ctx, plan, is_export));
+    CO_TRY(effects, co_await check_plan_effects(services, ctx, params, plan, is_export));
   }
   CO_TRYV(co_await run_import(services, ctx, params, plan, result));
   if (is_reader) hide_open_changes(plan, result);

@@ -45,7 +45,7 @@ struct ImportResult : PublishResult {
 // committed atomically. A pipeline removes only the configs that it owns (Queries::get_owning_pipeline()).
 //
 // A pipeline's run for an older commit changes nothing (commit_order.h). It may open changes without the permission to
-// publish.
+// publish. An invalid file refuses only its application, if it has one (isolates_invalid_files()).
 //
 // A dry run only reports what would change, and needs only the permission to read (import_preview.h). A file's format
 // comes from the manifest, the published config or its name, in that order. It is secret if the manifest or the

@@ -35,14 +35,19 @@ Result<std::vector<ZipEntry>> unpack(const SizeLimits& limits, std::string_view 
   return fail(std::move(error));
 }
 
-Result<contract::CommitHistory> read_zipped_history(const std::vector<ZipEntry>& entries) {
-  constexpr std::size_t kMaxParents = 16, kMaxAuthors = 20;
+// Returns an empty record if the manifest lacks the member.
+template <class Record>
+Result<Record> read_manifest_member(const std::vector<ZipEntry>& entries, std::string_view name) {
   const auto file = std::ranges::find(entries, kExportManifestFileName, &ZipEntry::name);
   const boost::json::object manifest = parse_json_object_or_empty(file == entries.end() ? "{}" : file->content);
-  const boost::json::value* const member = manifest.if_contains(contract::kCommitHistoryMember);
-  if (member == nullptr) return contract::CommitHistory{};
-  TRY(auto history, contract::from_json<contract::CommitHistory>(*member, contract::DecodeMode::lenient,
-                                                                 contract::kCommitHistoryMember));
+  const boost::json::value* const member = manifest.if_contains(name);
+  if (member == nullptr) return Record{};
+  return contract::from_json<Record>(*member, contract::DecodeMode::lenient, name);
+}
+
+Result<contract::CommitHistory> read_zipped_history(const std::vector<ZipEntry>& entries) {
+  constexpr std::size_t kMaxParents = 16, kMaxAuthors = 20;
+  TRY(auto history, read_manifest_member<contract::CommitHistory>(entries, contract::kCommitHistoryMember));
   const auto truncate = [](auto& list, std::size_t size) { list.resize(std::min(list.size(), size)); };
   const auto abbreviate = [](std::string& hash) {
     hash = sanitize_provenance({.commit = abbreviate_commit(hash)}).commit;
@@ -63,15 +68,16 @@ void add_files(std::vector<ZipEntry> entries, const std::string& prefix, ImportB
     if (entry.name.ends_with('/')) continue;  // a directory
     auto address = ConfigAddress::parse(prefix + entry.name);
     if (!address) {
-      bundle.file_errors.add(entry.name, address.error());
-      ++bundle.invalid_name_count;
+      bundle.invalid_files.emplace_back(entry.name, address.error());
       continue;
     }
-    if (!seen.insert(*address).second) bundle.file_errors.add(entry.name, errors::ImportFileTwice{});
+    if (!seen.insert(*address).second) {
+      bundle.invalid_files.emplace_back(entry.name, Error(errors::ImportFileTwice{}));
+      continue;
+    }
     Result<std::string> text = decode_text(std::move(entry.content));
     if (!text) {
-      bundle.file_errors.add(entry.name, text.error());
-      ++bundle.invalid_name_count;
+      bundle.invalid_files.emplace_back(entry.name, text.error());
       continue;
     }
     bundle.files.push_back({.name = std::move(entry.name),
@@ -97,6 +103,9 @@ Task<Result<ImportBundle>> unpack_bundle(ServiceContext& services, RequestContex
     }
     ImportBundle bundle;
     TRY(bundle.history, read_zipped_history(entries));
+    if (ctx.dry_run) {
+      TRY(bundle.access, read_manifest_member<contract::PlannedAccess>(entries, contract::kPlannedAccessMember));
+    }
     TRY(bundle.manifest, extract_manifest(entries));
     bundle.ignored_files = remove_os_metadata_files(entries, bundle.manifest);
     TRYV(convert_third_party_export(entries, bundle.manifest, target));

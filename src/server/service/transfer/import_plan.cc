@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -20,6 +21,7 @@
 #include "server/service/secrets/secret_access.h"
 #include "server/service/transfer/export_bases.h"
 #include "server/service/transfer/migration_plan.h"
+#include "server/service/transfer/planned_policies.h"
 #include "server/service/transfer/transfer_scope.h"
 #include "server/service/writes/errors.h"
 #include "server/service/writes/prepare_edit.h"
@@ -135,12 +137,15 @@ class ImportPlanner {
     if (migration_source_product(params_.source) == "spring")
       plan_.options.edits.detected_parsers = {*lint::resolve_parser("spring-boot")};
     plan_.files = std::move(bundle_.files);
+    for (const contract::PlannedApplication& application : bundle_.access.applications)
+      plan_.planned_applications.insert(application.name);
+    plan_.has_planned_policies = !bundle_.access.applications.empty() || !bundle_.access.schemas.empty();
     CO_TRY(plan_.active,
            co_await query_state(services_, ctx_, WorkKind::sql_query, &state::Queries::list_active_changes,
                                 params_.environment, params_.application));
     if (is_reader) std::erase_if(plan_.active, [](const Change& change) { return change.state == ChangeState::open; });
     add_removed(services_, ctx_, prefix_, bundle_.manifest, plan_.active, plan_.files, result_);
-    if (plan_.files.empty() && bundle_.invalid_name_count == 0) co_return fail(errors::ImportWithoutFiles{});
+    if (plan_.files.empty() && bundle_.invalid_files.empty()) co_return fail(errors::ImportWithoutFiles{});
     CO_TRYV(co_await complete_edits());
     CO_TRYV(authorize_files());
     CO_TRYV(co_await compare_with_history());
@@ -158,6 +163,17 @@ class ImportPlanner {
   }
 
  private:
+  using Unmerged = std::map<const ImportFile*, Error>;
+
+  struct FileProblems {
+    ImportErrors invalid, blank;
+
+    Result<> to_result(std::size_t file_count) const {
+      TRYV(invalid.to_result<errors::ImportFilesInvalid>(file_count));
+      return blank.to_result<errors::ImportFilesBlank>(file_count);
+    }
+  };
+
   // Adds what the manifest and the published configs say about the files.
   Task<Result<>> complete_edits() {
     const ExportManifest& manifest = bundle_.manifest;
@@ -231,22 +247,48 @@ class ImportPlanner {
             if (!compared && !ctx_.dry_run) return compared;
             if (!compared) plan_.migration_conflict = std::move(compared).error();
           }
+          if (plan_.has_planned_policies) TRYV(policies_.load(std::move(bundle_.access), plan_.files, deadline));
           take_text_as_json(plan_.files, bundle_.manifest);
           // A pipeline's files say all that its configs should have, even where a commit takes back an earlier one.
           return pipeline_.empty() ? find_export_bases(queries, *ctx_.caller, plan_.files) : Result<>();
         });
   }
 
+  // Returns the key of a file in `problems_`: its application, or "" if its problem fails the whole import. A file
+  // outside any application may have been moved there by mistake, and pruning would then delete its config.
+  std::string find_affected_application(const std::string& name) const {
+    if (!isolates_invalid_files(ctx_, params_)) return "";
+    if (!params_.application.empty()) return params_.application;
+    const std::string directory = name.substr(0, name.find('/'));
+    return directory != name && validate_name(directory, "application") ? directory : "";
+  }
+
   Task<Result<>> prepare_files() {
+    for (const auto& [name, error] : bundle_.invalid_files)
+      problems_[find_affected_application(name)].invalid.add(name, error);
+    CO_TRY(Unmerged unmerged, co_await prepare_each_file());
+    if (!problems_.empty()) {
+      CO_TRYV(leave_out_invalid_applications());
+      // The remaining files have moved, and their edits point into them.
+      CO_TRY(unmerged, co_await prepare_each_file());
+      if (!problems_.empty()) CO_TRYV(problems_.begin()->second.to_result(plan_.files.size()));
+    }
+    if (Result<> checked = check_export_conflicts(*ctx_.caller, plan_.files, unmerged); !checked)
+      plan_.export_conflict = std::move(checked).error();
+    co_return Result<>{};
+  }
+
+  // Adds to `problems_`.
+  Task<Result<Unmerged>> prepare_each_file() {
     std::vector<const ProposedEdit*> edits;
     edits.reserve(plan_.files.size());
     for (const ImportFile& file : plan_.files)
       edits.push_back(&file.edit);
-    auto results = co_await prepare_edits(services_, ctx_, edits, plan_.options.edits);
+    std::function<void(ContentPolicy&)> adjust = [this](ContentPolicy& policy) { policies_.apply_to(policy); };
+    auto results = co_await prepare_edits(services_, ctx_, edits, plan_.options.edits, std::move(adjust));
     if (!results && results.error().code == Code::timeout) co_return fail(errors::ImportCheckTimeout{});
     CO_TRYV(results);
-    ImportErrors blank;
-    std::map<const ImportFile*, Error> unmerged;
+    Unmerged unmerged;
     for (auto result = results->begin(); ImportFile& file : plan_.files) {
       Result<PreparedEdit> prepared = std::move(*result++);
       if (prepared) {
@@ -256,18 +298,35 @@ class ImportPlanner {
       } else if (prepared.error().is<errors::EditConflict>()) {
         unmerged.emplace(&file, std::move(prepared).error());
       } else if (prepared.error().is<errors::EmptyContentReplacesVersion>()) {
-        blank.add(file.name,
-                  errors::ImportBlankReplacesRelease{.version = file.published ? file.published->number : 0});
+        problems_[find_affected_application(file.name)].blank.add(
+            file.name, errors::ImportBlankReplacesRelease{.version = file.published ? file.published->number : 0});
       } else {
-        bundle_.file_errors.add(file.name, prepared.error());
+        problems_[find_affected_application(file.name)].invalid.add(file.name, prepared.error());
       }
     }
-    const std::size_t count = plan_.files.size() + bundle_.invalid_name_count;
-    CO_TRYV(bundle_.file_errors.to_result<errors::ImportFilesInvalid>(count));
-    CO_TRYV(blank.to_result<errors::ImportFilesBlank>(count));
-    if (Result<> checked = check_export_conflicts(*ctx_.caller, plan_.files, unmerged); !checked)
-      plan_.export_conflict = std::move(checked).error();
-    co_return Result<>{};
+    co_return unmerged;
+  }
+
+  // Takes all their edits out of the plan, including removals, and empties `problems_`.
+  Result<> leave_out_invalid_applications() {
+    std::map<std::string, std::size_t> counts;
+    for (const ImportFile& file : plan_.files)
+      ++counts[find_affected_application(file.name)];
+    for (const auto& invalid : bundle_.invalid_files)
+      ++counts[find_affected_application(invalid.first)];
+    counts[""] = plan_.files.size() + bundle_.invalid_files.size();
+    for (const auto& [application, problems] : std::exchange(problems_, {})) {
+      Result<> refusal = problems.to_result(counts[application]);
+      if (application.empty()) return refusal;
+      plan_.invalid_applications.emplace(application, std::move(refusal).error());
+    }
+    std::erase_if(plan_.files, [&](const ImportFile& file) {
+      return plan_.invalid_applications.contains(file.edit.address.application);
+    });
+    std::erase_if(result_.deleted_addresses, [&](const std::string& address) {
+      return plan_.invalid_applications.contains(std::string(split_config_address(address).application));
+    });
+    return {};
   }
 
   ServiceContext& services_;
@@ -277,9 +336,15 @@ class ImportPlanner {
   ImportResult& result_;
   const std::string prefix_, pipeline_;
   ImportPlan plan_;
+  PlannedPolicies policies_;
+  std::map<std::string, FileProblems> problems_;
 };
 
 }  // namespace
+
+bool isolates_invalid_files(const RequestContext& ctx, const ImportParams& params) {
+  return !pipeline_name(ctx).empty() && !params.part;
+}
 
 Task<Result<ImportPlan>> plan_import(ServiceContext& services, const RequestContext& ctx, const ImportParams& params,
                                      ImportBundle bundle, bool is_reader, ImportResult& result) {

@@ -38,7 +38,14 @@ struct ImportPlan {
   // These two are by application. The first has those that a newer commit has reached, with the reason for a refusal.
   std::map<std::string, Error> outdated_applications{};
   std::map<std::string, CommitSummary> commits{};
+  // The applications that a pipeline's run leaves as they are, because of their files. `files` may lack theirs.
+  std::map<std::string, Error> invalid_applications{};
+  std::set<std::string> planned_applications{};  // Only in a dry run: those that access files declare.
+  bool has_planned_policies = false;             // Only in a dry run: access files have judged the contents.
 };
+
+// Returns true if invalid files fail only their own application. An import in parts may split an application.
+bool isolates_invalid_files(const RequestContext& ctx, const ImportParams& params);
 
 // Authorizes the edits. Adds what it skips or finds to `result`. For a reader, it does not look at open changes.
 Task<Result<ImportPlan>> plan_import(ServiceContext& services, const RequestContext& ctx, const ImportParams& params,

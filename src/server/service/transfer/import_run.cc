@@ -15,6 +15,7 @@
 #include "model/changes/errors.h"
 #include "model/changes/gray_release.h"
 #include "server/service/changes/changes.h"
+#include "server/service/checks/errors.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
 #include "server/service/configs/pipeline_check.h"
@@ -109,6 +110,9 @@ class ImportRun {
   }
 
   Task<Result<>> run() {
+    refused_ = plan_.invalid_applications;
+    for (const auto& invalid : plan_.invalid_applications)
+      left_out_.insert(invalid.first);
     for (const auto& [application, cause] : plan_.outdated_applications)
       leave_to_newer_commit(application, cause);
     if (Result<> done = co_await submit_all(); !done) {
@@ -170,6 +174,11 @@ class ImportRun {
   bool any_differs(const ImportFiles& files) const {
     return std::ranges::any_of(files, [&](const ImportFile* file) { return differs(*file); });
   }
+  // Whether a dry run fails only because the state does not yet know what access files declare.
+  bool awaits_declaration(const std::string& application, const Error& error) const {
+    return plan_.planned_applications.contains(application) &&
+           (error.is<errors::ApplicationNotDeclared>() || error.is<errors::ApplicationOnlyNamed>());
+  }
   bool is_joined(const std::string& application) const {
     return std::ranges::count(joined_, application, &contract::ChangeStatus::application) != 0;
   }
@@ -183,7 +192,7 @@ class ImportRun {
 
   Task<Result<>> submit_all() {
     ImportFiles current = files_;
-    std::erase_if(current, [&](const ImportFile* file) { return outdated_.contains(file->edit.address.application); });
+    std::erase_if(current, [&](const ImportFile* file) { return left_out_.contains(file->edit.address.application); });
     bool is_done = false;
     if (params_.title.empty() && may_publish_all(current)) {
       const Result<> published = co_await publish(ctx_, current);
@@ -211,7 +220,7 @@ class ImportRun {
   // Keeps all commands from the application. That is no refusal if its files are published, or on their way.
   void leave_to_newer_commit(const std::string& application, const Error& cause) {
     const ImportFiles& files = applications_.at(application);
-    if (!outdated_.insert(application).second || !any_differs(files)) return;
+    if (!left_out_.insert(application).second || !any_differs(files)) return;
     const auto carrier = std::ranges::find_if(active_, [&](const Change& change) {
       return change.application == application && change.pipeline == pipeline_ &&
              std::ranges::all_of(files,
@@ -311,7 +320,7 @@ class ImportRun {
     ImportFiles direct;
     std::vector<std::string> reviewed, reverted;
     for (const auto& [application, files] : applications_) {
-      if (outdated_.contains(application)) continue;
+      if (left_out_.contains(application)) continue;
       Result<Decision> decision =
           params_.title.empty() && may_publish_all(files) ? Decision::publish : Decision::review;
       if (!any_differs(files)) {
@@ -320,9 +329,19 @@ class ImportRun {
         decision = co_await decide(application, files);
         if (decision == Decision::review) {
           const auto checked = co_await put_change(services_, context_for("", true), make_update(application));
-          if (checked) reviewed.push_back(application);
-          if (!checked) decision = fail(checked.error());
+          // That checks the contents again, by the stored schemas.
+          if (checked || (plan_.has_planned_policies && checked.error().is<errors::ContentRefused>())) {
+            reviewed.push_back(application);
+          } else {
+            decision = fail(checked.error());
+          }
         }
+      }
+      if (!decision && awaits_declaration(application, decision.error())) {
+        const auto rules = std::ranges::find(result_.rules, application, &contract::ImportRules::application);
+        if (!params_.title.empty() || (rules != result_.rules.end() && rules->approvals != 0))
+          reviewed.push_back(application);
+        continue;
       }
       if (!decision) {
         CO_TRYV(refuse_if_failed(application, fail(decision.error())));
@@ -473,7 +492,7 @@ class ImportRun {
   // An open change must not publish what the files no longer have.
   Task<Result<>> drop_outdated_edits(const Change& change) {
     if (!is_own_open_change(change) || refused_.contains(change.application) ||
-        outdated_.contains(change.application) || is_joined(change.application))
+        left_out_.contains(change.application) || is_joined(change.application))
       co_return Result<>{};
     ChangeUpdate update{.number = change.number, .edits = keep_other_edits(change)};
     if (update.edits.size() == change.edits.size()) co_return Result<>{};
@@ -502,7 +521,7 @@ class ImportRun {
   ImportFiles files_, committed_;
   std::map<std::string, ImportFiles> applications_;
   std::map<std::string, Error> refused_;        // by application
-  std::set<std::string> outdated_;              // the applications that are left to a newer commit
+  std::set<std::string> left_out_;              // the applications that get no command
   std::vector<contract::ChangeStatus> joined_;  // the changes that have the files already, and get no command
 };
 
@@ -528,7 +547,7 @@ Task<Result<>> run_import(ServiceContext& services, const RequestContext& ctx, c
     done = check_may_publish(*ctx.caller, plan.files);
   }
   if (done) done = co_await run.run();
-  if (!done && !ctx.dry_run) co_return done;
+  if (!done && (!ctx.dry_run || !plan.invalid_applications.empty())) co_return done;
   run.complete_result(!done);
   if (!done) result.dry_run_rejection = std::move(done).error();
   co_return Result<>{};

@@ -291,7 +291,8 @@ Task<Result<>> run_preparer(ServiceContext& services, const RequestContext& ctx,
 
 Task<Result<std::vector<Result<PreparedEdit>>>> prepare_edits(ServiceContext& services, const RequestContext& ctx,
                                                               const std::vector<const ProposedEdit*>& edits,
-                                                              const EditOptions& options) {
+                                                              const EditOptions& options,
+                                                              std::function<void(ContentPolicy&)> adjust_policy) {
   LoadedEdits loaded;
   loaded.reserve(edits.size());
   for (const ProposedEdit* const edit : edits) {
@@ -300,6 +301,10 @@ Task<Result<std::vector<Result<PreparedEdit>>>> prepare_edits(ServiceContext& se
     } else {
       loaded.push_back(load_edit(services, ctx, *edit, options));
     }
+    // The caller's own schema could probe what a merge takes from a published secret.
+    if (Result<LoadedEdit>& last = loaded.back();
+        adjust_policy && last && !(last->outdated_base && last->edit.is_secret))
+      adjust_policy(last->policy);
   }
   const EditPreparer preparer(services, ctx, options);
   const auto has_no_work = [](const Result<LoadedEdit>& each) {
