@@ -158,7 +158,7 @@ transfer:
 
     zip
     default/application.yaml=$content
-    .config-center.json={"git": {"commits": [{"hash": "$commit", "parents": ["$commit"], "subject": "$text", "authors": [{"name": "<ann|bob>", "email": ""}]}], "time": <1|2|4000000000>}}
+    .config-center.json={"configs": {}, "git": {"commits": [{"hash": "$commit", "parents": ["$commit"], "subject": "$text", "authors": [{"name": "<ann|bob>", "email": ""}]}], "time": <1|2|4000000000>}}
   - |-
     admin POST /v1/import/$env/$app?migration=true&source=nacos:$text&force=$flag$headers
 

@@ -243,7 +243,8 @@ def test_a_reader_previews_as_markdown(project, cli):
     assert project.changes() == []
 
     project.commit("Broken", {"cart/a.yaml": "a: [\n"})
-    assert "cannot be applied" in project.run("main", "--markdown", key=reader, expect=1).stdout
+    refused = project.run("main", "--markdown", key=reader, expect=1).stdout
+    assert has_reason(refused, "import_files_invalid") and "#### `cart`" in refused and "Needs" not in refused
     many = {f"big-{n}/{m}.yaml": "".join(f"k{k}: {'x ' * 99}\n" for k in range(12)) for n in range(9) for m in range(4)}
     project.commit("Large", many | {"cart/a.yaml": changed})
     preview = project.run("main", "--markdown", key=reader).stdout

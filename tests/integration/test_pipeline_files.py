@@ -111,4 +111,5 @@ def test_a_preview_goes_by_the_access_files(pipeline, approvals):
     pipeline.repository.commit("Typo", {"prod/ordrs/a.yaml": "a: 1\n"})
     assert has_reason(pipeline.preview("--access", "access", expect=1), "application_not_declared")
     pipeline.repository.commit("Invalid", {"access/teams/sales.yaml": "aplications: []\n"})
-    assert "sales.yaml" in pipeline.preview("--access", "access", expect=1)
+    preview = pipeline.preview("--access", "access", expect=1)
+    assert "cannot be applied" in preview and "sales.yaml" in preview

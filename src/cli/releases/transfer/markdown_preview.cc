@@ -121,6 +121,8 @@ class MarkdownPreview {
     std::string out = "\n#### " + to_code_span(name) + "\n\n";
     if (application.refusal != nullptr)
       out += "**" + tr("Refused") + "**\n\n" + format_markdown_error(*application.refusal) + "\n";
+    // The server has left out an application with invalid files, so its rules are unknown.
+    if (application.configs.empty() && application.deleted.empty()) return out;
     out += format_rules(name) + " " + format_instances(name) + "\n\n";
     const std::size_t prefix = environment_.size() + name.size() + 2;
     for (const contract::ImportedConfig* const config : application.configs | std::views::take(kMaxMarkdownConfigs)) {
