@@ -185,6 +185,16 @@ def test_a_password_that_moves_to_another_config_is_hidden_where_it_was(
     assert password in admin.read(address).text and password not in viewer.read(address).text
 
 
+def test_a_password_that_is_replaced_while_it_moves_is_hidden(node, admin, make_user, app, address):
+    admin.publish(other := f"dev/{app}/default/other.yaml", "db:\n  password: Unrelated1\n")
+    admin.publish(other, "db:\n  password: Unrelated2\n")
+    admin.publish(address, f"db:\n  password: Replaced8{app}\n")
+    admin.publish(f"dev/{app}/default/passwords.yaml", f"db:\n  password: {LIVE}\n", secret="true")
+    admin.delete(config_path(address), expect=200)
+    wait_until_files_lack(node, f"Replaced8{app}")
+    assert "Unrelated1" in make_user("viewer").get(config_path(other), query={"release": 1}).text
+
+
 def test_a_word_that_only_equals_a_password_of_another_config_stays_readable(node, admin, make_user, app, address):
     admin.publish(address, "driver: postgres\n")
     admin.publish(address, "driver: mysql\n")

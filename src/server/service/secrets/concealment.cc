@@ -110,6 +110,8 @@ Result<ApplicationSecrets> ApplicationSecrets::load(const state::Queries& querie
     if (release->is_secret && !trim(content).contains('\n')) secrets.keys_by_value_.emplace(trim(content), "");
   }
   secrets.keys_by_value_.erase("");
+  for (const auto& [value, key] : secrets.keys_by_value_)
+    secrets.keys_.insert(key);
   return secrets;
 }
 
@@ -125,6 +127,7 @@ std::vector<ApplicationSecrets::Occurrence> ApplicationSecrets::find_in(ConfigFo
     } else if (keys_by_value_.contains(entry.value)) {
       found.push_back({.key = entry.key, .password = entry.value});
     } else {
+      if (keys_.contains(entry.key)) found.push_back({.key = entry.key, .password = entry.value, .is_replaced = true});
       for (const auto& [password, key] : keys_by_value_) {
         if (password.size() >= kMinSearchedSecretBytes &&
             (entry.value.contains(':' + password) || entry.value.contains('=' + password)))
@@ -160,8 +163,10 @@ ConfigSecrets ConfigSecrets::for_restore(const encryption::Keyring& keyring, con
 
 void ConfigSecrets::keep_in_clear_text(ConfigFormat format, std::string_view content) {
   published_text_ = content;
-  for (KeyedValue& entry : list_keyed_values(format, content))
+  for (KeyedValue& entry : list_keyed_values(format, content)) {
+    published_keys_.insert(std::move(entry.key));
     published_values_.insert(std::move(entry.value));
+  }
 }
 
 void ConfigSecrets::learn(ConfigFormat format, std::string_view content) {
@@ -175,7 +180,9 @@ void ConfigSecrets::learn(ConfigFormat format, std::string_view content) {
 }
 
 void ConfigSecrets::learn_moved(const ApplicationSecrets& application, ConfigFormat format, std::string_view content) {
-  for (const auto& [key, password] : application.find_in(format, content)) {
+  for (const auto& [key, password, is_replaced] : application.find_in(format, content)) {
+    // A key that the config still has was not moved: two configs can use one name for different passwords.
+    if (is_replaced && published_keys_.contains(key)) continue;
     if (key.empty() ? published_text_.contains(password) : !is_exposed(password)) continue;
     encrypt(password, Comparison::everywhere);
     if (key.empty()) continue;

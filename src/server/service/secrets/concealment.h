@@ -32,13 +32,15 @@ class ApplicationSecrets {
   struct Occurrence {
     std::string key;  // It is empty if the password is only a part of the value, as in an address.
     std::string password;
+    bool is_replaced = false;  // The key has another value now.
   };
   // Finds them under their own key, or under one that looks like that of a password. Other texts, such as the name of
-  // a database, can equal a weak password by chance.
+  // a database, can equal a weak password by chance. It also finds any other password under one of their keys.
   std::vector<Occurrence> find_in(ConfigFormat format, std::string_view content) const;
 
  private:
   std::multimap<std::string, std::string, std::less<>> keys_by_value_;
+  std::set<std::string, std::less<>> keys_;
 };
 
 // What is secret about one config: all of it, or some keys and their values.
@@ -97,7 +99,7 @@ class ConfigSecrets {
   std::set<std::string, std::less<>> keys_{}, last_segments_{};  // The latter are what a line of text shows of a key.
   std::map<std::string, std::string, std::less<>> tokens_{};     // By the value that they decrypt to.
   std::string published_text_{};
-  std::set<std::string, std::less<>> published_values_{};
+  std::set<std::string, std::less<>> published_keys_{}, published_values_{};
 };
 
 // Conceals what one request reads. It caches the secrets of the last config.
