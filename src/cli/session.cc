@@ -539,7 +539,7 @@ void add_global_options(CLI::App& root, Session& session) {
 void add_emergency_option(CLI::App& command, Session& session) {
   command
       .add_option("--emergency", session.emergency_reason,
-                  "Bypass approvals, steps and freeze times; the reason is recorded in the history")
+                  "Bypass approvals, steps and freeze times, and record this reason")
       ->check(OptionValidator(
           [](const std::string& text) { return trim(text).empty() ? tr("give a reason for the emergency") : ""; }))
       ->type_name("TEXT");

@@ -214,6 +214,19 @@ def test_only_prune_deletes_and_never_configs(site):
     assert "has no global.yaml" in site.apply("--prune", expect=1).stderr
 
 
+def test_prune_leaves_an_application_that_only_a_publish_has_created(site):
+    site.admin.publish("dev/stray/default/a.yaml", "a: 1\n")
+    site.apply("--prune")
+    assert site.admin.read("dev/stray/default/a.yaml").text == "a: 1\n"
+
+
+def test_the_plan_warns_of_a_misspelled_keyword_in_a_schema(site):
+    schemas = [{"pattern": "*/cart/*/a.yaml", "schema": {"requird": ["port"]}}]
+    site.write("teams/sales", {"applications": [{"name": "cart"}], "schemas": schemas})
+    result = site.apply("--dry-run")
+    assert any("warning" in line and "requird" in line for line in (result.stdout + result.stderr).splitlines())
+
+
 def test_weakening_needs_its_option(site, receiver):
     guard = {"prometheus_url": receiver.url, "query": "up == 0"}
     freezes = [{"weekly": "Sun 03:00-Sun 03:01", "zone": "UTC"}]
@@ -324,6 +337,7 @@ BEYOND = "reaches beyond"
         ("keys", f"{{role: publisher, secrets: true, {KEY}}}", "only a key with the role viewer"),
         ("rules", "{environment: prod, freezes: [{weekly: Fri 16:00-Mon 08:00, zone: Mars}]}", "Mars"),
         ("rules", "{environment: prdo, approvals: 1}", 'no file declares the environment "prdo"'),
+        ("grants", "{role: secrets, environment: ''}", "is empty"),
         ("grants", "{role: owner}", "is not one of"),
         ("grants", "{role: viewer, application: crat}", 'no file declares the application "crat"'),
         ("groups", "{admin: true}", "name is missing"),

@@ -79,7 +79,7 @@ def test_an_invalid_file_in_the_earlier_directory_holds_back_its_application(pip
     pipeline.job.variables["CONFIG_CENTER_AFTER_TOKEN"] = pipeline.with_key(
         environment="staging", role="viewer"
     ).variables["CONFIG_CENTER_TOKEN"]
-    pipeline.apply("--yes", "--after", "staging")
+    pipeline.apply("--yes", "--after", "staging", expect=1)
     assert (pipeline.published("cart"), pipeline.published("billing")) == ("a: 5\nb: 5\nc: 5\n", "a: 6\nb: 5\n")
 
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "base/errors.h"
 #include "base/text/decode_text.h"
 #include "base/text/text.h"
 #include "cli/access/errors.h"
@@ -139,7 +140,7 @@ Result<Directory> read_directory(const Path& path, Timestamp now) {
     if (auto text = decode_text(std::move(bytes))) {
       FileParser(file, *std::move(text), now, directory.records, problems).parse();
     } else {
-      problems.add(file, 1, text.error());
+      problems.add(file, 1, errors::TextNotInEncoding{.name = "UTF-8"});
     }
   }
   TRYV(problems.to_result());

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "api_client/call.h"
+#include "base/error_json.h"
 #include "base/text/replace_all.h"
 #include "cli/access/errors.h"
 #include "cli/access/sections.h"
@@ -18,6 +19,11 @@ Result<> add_warnings(const PlannedChange& change, const http::ClientResponse& r
                       std::vector<MessageArg>& warnings) {
   if (change.key.kind == Kind::schema) {
     TRY(const auto saved, api_client::parse_response(contract::kPutSchema, response));
+    for (const contract::LintWarning& warning : saved.warnings) {
+      const auto known = warning.localized_message.value_or(contract::WireLocalizedMessage{});
+      warnings.emplace_back(error_from_fields(Code::invalid_argument, known.reason, known.values, warning.message)
+                                .with_context(to_string(change.key)));
+    }
     if (saved.configs.empty()) return {};
     warnings.emplace_back(errors::AccessSchemaViolated{
         .count = saved.violating_count, .pattern = saved.pattern, .address = saved.configs.front().address});

@@ -1,6 +1,7 @@
 #include "cli/access/node_converter.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <cstdint>
 #include <string>
@@ -89,6 +90,10 @@ json::value convert_node(const DocumentNode& node, const json::object& schema, s
   }
   if (const auto allowed = get_texts(schema, "enum"); !allowed.empty() && std::ranges::count(allowed, node.text) == 0)
     return refuse(errors::AccessValueNotAllowed{.value = node.text, .values = allowed});
+  // To the API an empty scope is no limit, so an unset variable of a template would widen a role or a key.
+  constexpr std::array kScopeMembers{"environment", "application", "applications", "team", "holder"};
+  if (!is_any && trim(node.text).empty() && std::ranges::count(kScopeMembers, name) != 0)
+    return refuse(errors::FieldEmpty{});
   if (get_text(schema, "format") != "date-time") return json::string(node.text);
   const Result<Timestamp> time = parse_timestamp(node.text);
   return time ? json::value(format_timestamp(*time)) : refuse(time.error());

@@ -128,7 +128,8 @@ Result<Plan> make_plan(const Transport& transport, const Directory& directory, c
   }
   for (const auto& [key, stored] : installation.records) {
     if (directory.records.contains(key)) continue;
-    if (!options.prune) {
+    // An application that a publish has created is no part of the access, and its configs must not fail each run.
+    if (!options.prune || stored.is_undeclared) {
       plan.undeclared.push_back(key);
       result.emplace(key, stored);
     } else if (!goes_with_owner(stored, installation.records, directory.records)) {

@@ -65,11 +65,10 @@ Result<> print_planned_changes(Session& session, const std::vector<ChangePlan>& 
 }  // namespace
 
 CLI::Option* add_review_options(CLI::App& command, ReviewOptions& options) {
-  CLI::Option* request = command
-                             .add_option("--change-request", options.title,
-                                         "Open a change with this title for review instead of publishing, or update "
-                                         "the open one")
-                             ->type_name("TITLE");
+  CLI::Option* request =
+      command
+          .add_option("--change-request", options.title, "Open or update a change for review, instead of publishing")
+          ->type_name("TITLE");
   if (CLI::Option* emergency = command.get_option_no_throw("--emergency")) request->excludes(emergency);
   command.add_option("--reviewer", options.reviewers, "Request a review from this user; may be repeated")
       ->allow_extra_args(false)

@@ -36,6 +36,9 @@ Result<> check_file_is_published(Session& session, const Path& path, const contr
 Result<std::vector<PromotedFile>> plan_promoted_files(Session& session, const PromotionDirectory& directory,
                                                       const contract::PromotionResponse& promotion) {
   TRY(const ExportManifest manifest, read_directory_manifest(directory.path));
+  std::error_code error;
+  const std::string name =
+      (std::filesystem::absolute(directory.path, error) / "").lexically_normal().parent_path().filename().string();
   std::vector<PromotedFile> files;
   for (const contract::PromotedConfig& config : promotion.configs) {
     const bool is_pruned = directory.prune && config.result == contract::PromotionOutcome::target_only;
@@ -47,6 +50,11 @@ Result<std::vector<PromotedFile>> plan_promoted_files(Session& session, const Pr
       continue;
     }
     const std::string scope = manifest.origin.scope.empty() ? config.address.environment : manifest.origin.scope;
+    // `apply` would publish the files in the environment that the directory is named after.
+    if (manifest.origin.scope.empty() && name != scope && !directory.force) {
+      return usage_error(tr("nothing was written, because {} is not named after {}: name that environment's directory",
+                            directory.path.string(), scope));
+    }
     if (!address.starts_with(scope + "/")) {
       return usage_error(
           tr("{} has the configs of {}, so {} does not belong there", directory.path.string(), scope, address));

@@ -39,6 +39,7 @@ constexpr int kApplyDifferencesStatus = 4;
 struct ApplyOptions : ImportOptions {
   std::string since, after, access_directory;
   bool markdown = false, exit_code = false;
+  std::vector<std::string> held_back;  // The applications of this run that --after has left out.
 };
 
 // Returns true for the applications that a run leaves as they are, whatever their files say.
@@ -290,9 +291,11 @@ Result<> select_applications(Session& session, ApplyOptions& options, const Addr
   if (!options.after.empty()) {
     TRY(unfinished, find_unfinished_with_own_token(session, options));
   }
-  for (const std::string& application : unfinished)
+  for (const std::string& application : unfinished) {
     fmt::print(stderr, "{}\n",
                tr("{} is left as it is, because its files in {} are not published", application, options.after));
+    if (!changed || changed->contains(application)) options.held_back.push_back(application);
+  }
   // A real run applies all applications, so that it makes up for a job that was canceled.
   const LeftOutApplications is_left_out = [&, is_preview = session.dry_run](const std::string& application) {
     return unfinished.contains(application) || (is_preview && changed && !changed->contains(application));
@@ -360,6 +363,10 @@ Result<int> send_and_report(Session& session, const ApplyOptions& options, const
   }
   TRYV(printed);
   TRYV(complete);
+  if (!session.dry_run && !options.held_back.empty()) {
+    return fail(Code::conflict, tr("not applied: {}. Run this again when their files in {} are published",
+                                   format_list(options.held_back), options.after));
+  }
   return has_drifted ? kApplyDifferencesStatus : 0;
 }
 
@@ -403,9 +410,7 @@ void add_pipeline_options(CLI::App& command, ApplyOptions& options) {
       ->excludes("--draft", "--diff");
   command.add_flag("--exit-code", options.exit_code, "Preview, and exit with status 4 if there are differences")
       ->excludes("--draft");
-  command
-      .add_option("--since", options.since,
-                  "Only applications changed since this commit are previewed, waited for, or can fail the run")
+  command.add_option("--since", options.since, "Report only on the applications changed since this commit")
       ->excludes("--draft")
       ->type_name("COMMIT");
   command
@@ -438,17 +443,12 @@ void add_apply_command(CLI::App& root, Session& session) {
   command->add_flag("--hidden", options->read_options.include_hidden,
                     "Include hidden files; exported ones are always included");
   command->add_option("--encoding", options->encodings, "Encoding of files without a byte order mark; may be repeated")
-      ->type_name("'*.properties=ISO-8859-1'");
+      ->type_name("'*.properties=GBK'");
   add_import_options(*command, session, *options);
   add_pipeline_options(*command, *options);
   command->footer(format_examples({
       "config-center apply ./prod --dry-run                     shows the differences",
-      "config-center apply ./prod --prune --yes                 in a pipeline",
-      "config-center apply ./prod --prune --markdown --since origin/main",
-      "config-center apply ./prod --prune --yes --after ./staging --wait --timeout 1h",
-      "config-center apply ./prod --prune --change-request \"Release 2.1\"",
-      "config-center apply ./configs --to dev                   layout: application/cluster/name",
-      "config-center apply shop.zip --to dev/shop               layout: cluster/name",
+      "config-center apply ./prod --prune --yes --wait          in a pipeline",
   }));
   set_handler(*command, session, [&session, options] { return run_apply(session, *options); });
 }

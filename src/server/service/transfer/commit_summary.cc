@@ -139,10 +139,16 @@ Result<> summarize_commits(const state::Queries& queries, const identity::Caller
   if (by_application.empty()) return {};
   TRY(const std::vector<User> users, queries.list_users());
   const CommitAuthorIndex authors(users);
+  // A shallow clone has one commit for all that happened since the previous run, and that may be another's work.
+  const contract::GitCommit& latest = history.commits.front();
+  const bool lacks_commits = history.lists_files && history.commits.size() == 1 && !latest.parents.empty() &&
+                             !previous_commit.empty() && previous_commit != latest.hash &&
+                             std::ranges::count(latest.parents, previous_commit) == 0;
   for (const auto& [application, commits] : by_application) {
     CommitSummary& summary = plan.commits[application];
     if (!history.keeps_comment)
-      summary.title = commits.empty() ? "Update " + application : format_commit_titles(history, commits);
+      summary.title =
+          commits.empty() || lacks_commits ? "Update " + application : format_commit_titles(history, commits);
     for (const std::size_t index : commits) {
       for (const contract::CommitAuthor& author : history.commits[index].authors)
         authors.add_users(author, summary.authors);
