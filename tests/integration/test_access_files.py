@@ -220,11 +220,13 @@ def test_prune_leaves_an_application_that_only_a_publish_has_created(site):
     assert site.admin.read("dev/stray/default/a.yaml").text == "a: 1\n"
 
 
-def test_the_plan_warns_of_a_misspelled_keyword_in_a_schema(site):
-    schemas = [{"pattern": "*/cart/*/a.yaml", "schema": {"requird": ["port"]}}]
+def test_the_plan_warns_of_a_keyword_that_a_schema_ignores(site):
+    schema = {"$schema": "http://json-schema.org/draft-07/schema#", "definitions": {"any": {}}}
+    schema["properties"] = {"port": {"$ref": "#/definitions/any", "minimum": 1}}
+    schemas = [{"pattern": "*/cart/*/a.yaml", "schema": schema}]
     site.write("teams/sales", {"applications": [{"name": "cart"}], "schemas": schemas})
     result = site.apply("--dry-run")
-    assert any("warning" in line and "requird" in line for line in (result.stdout + result.stderr).splitlines())
+    assert "ignores keywords next to $ref: minimum" in result.stdout + result.stderr
 
 
 def test_weakening_needs_its_option(site, receiver):

@@ -324,8 +324,10 @@ def test_promoted_files_apply_and_are_the_base_of_the_next_promotion(project, ad
     project.run(project.commit("First", {name: "pool: 0\nhost: db.prod\n"}))
     project.rules(approvals=1)
     cli(*promote, "--take", "pool", "--dry-run")
-    for wrong in (directory.with_name("dev"), directory / app):
-        refusal = cli("promote", f"dev/{app}", project.environment, "--into", wrong, "--take-conflicts", expect=2)
+    for wrong in (directory.with_name("dev"), directory / "cart"):
+        refusal = cli(
+            "promote", f"dev/{app}", project.environment, "--into", wrong, "--take", "mode", "--take", "pool", expect=2
+        )
         assert "is not named after" in refusal.stderr
     assert project.repository.git("status", "--porcelain") == ""
     assert "is secret" in cli(*promote, "--take", "pool").stderr

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "api_client/call.h"
-#include "base/error_json.h"
 #include "base/text/replace_all.h"
 #include "cli/access/errors.h"
 #include "cli/access/sections.h"
