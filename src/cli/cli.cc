@@ -109,11 +109,15 @@ Result<int> invoke_command(const CLI::App& command, Session& session, const Prog
 
 // Returns the option or variable from which the command takes its token, or "" if it uses a login.
 std::string find_credential_source(const CLI::App& command) {
+  const auto is_given = [&](const std::string& name) {
+    const CLI::Option* const option = command.get_option_no_throw(name);
+    return option != nullptr && option->count() != 0;
+  };
   const bool is_agent = command.get_name() == "agent";
-  if ((is_agent || command.get_name() == "run") && command.count("--token-file") != 0) return "--token-file";
+  if ((is_agent || command.get_name() == "run") && is_given("--token-file")) return "--token-file";
   for (const char* const variable : {"CONFIG_CENTER_TOKEN", "CONFIG_CENTER_TOKEN_FILE"})
     if (!getenv_or_empty(variable).empty()) return variable;
-  return is_agent && command.count("--config") != 0 ? "token_file" : "";
+  return is_agent && is_given("--config") ? "token_file" : "";
 }
 
 // Returns false for the commands whose status 1 is that of another program, or means that there are differences.

@@ -253,7 +253,7 @@ TEST_F(IdentityApi, ListsFiltersAndExportsAuditRecords) {
   EXPECT_EQ(record.at("action").as_string(), "user.list");
   EXPECT_EQ(record.at("revision").to_number<int>(), 0);
   EXPECT_THAT(std::string(record.at("message").as_string()),
-              HasReason("user_missing_permission", {{"name", "ann"}, {"action", errors::ActionManageUsers{}}}));
+              HasReason("user_missing_permission", {{"name", "ann"}, {"action", errors::ActionInspect{}}}));
 
   const json::object created =
       json_body(api.get("/v1/audit?action=user.create&target=ann")).at("items").at(0).as_object();
