@@ -1,4 +1,4 @@
-import { useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
+import { useLayoutEffect, useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
 import { Table, UnstyledButton } from "@mantine/core";
 import { useMediaQuery } from "@mantine/hooks";
 import { useWindowVirtualizer } from "@tanstack/react-virtual";
@@ -11,10 +11,11 @@ import { messages } from "./messages";
 export interface Column<T> {
   id: string;
   title: ReactNode;
-  width?: number | string; // of the others they share what is left
+  width?: number; // the pixels that it needs; columns without one share what is left
+  mobileWidth?: number; // on a phone, if that differs
   cell: (row: T) => ReactNode;
   sortValue?: (row: T) => string | number; // the column's head sorts by it
-  hideOnMobile?: boolean; // left out on a phone
+  hideOnMobile?: boolean; // left out on a phone, and folded into a line below the row where the table lacks room
   stacked?: boolean; // on a phone, its cell is below that of the first column
   align?: "right" | "center";
   wrap?: boolean; // else one line
@@ -28,7 +29,6 @@ interface Props<T> {
   rowHeight?: number;
   isHighlighted?: (row: T) => boolean; // emphasised, as the chosen row
   isDimmed?: (row: T) => boolean; // less important, in grey
-  minWidth?: number;
   onRowClick?: (row: T) => void; // what a click on the row does; give a button in a cell the same, for the keyboard
   renderDetails?: (row: T) => ReactNode; // below the row, when it is open
 }
@@ -45,6 +45,43 @@ const isRowClick = ({ target }: MouseEvent) =>
 const rowsOffsetTop = (head: HTMLTableSectionElement | null) =>
   head ? head.offsetHeight + (head.parentElement as HTMLElement).getBoundingClientRect().top + window.scrollY : 0;
 
+const minFlexibleWidth = 120;
+
+// Returns the columns that must leave the table so that the others fit. Free text goes first, because it gains from a
+// line of its own, then the columns from the right. The last one stays: it has the actions.
+function findFoldedColumns<T>(columns: Column<T>[], available: number): Column<T>[] {
+  const need = ({ width = minFlexibleWidth }: Column<T>) => width;
+  const rank = ({ hideOnMobile, width }: Column<T>) => (!hideOnMobile ? 2 : width === undefined ? 0 : 1);
+  const candidates = columns
+    .slice(0, -1)
+    .filter((column) => column.hideOnMobile || column.stacked)
+    .reverse()
+    .sort((a, b) => rank(a) - rank(b));
+  let excess = columns.reduce((sum, column) => sum + need(column), -available);
+  const folded = new Set<Column<T>>();
+  for (const column of candidates) {
+    if (excess <= 0) break;
+    folded.add(column);
+    excess -= need(column);
+  }
+  return columns.filter((column) => folded.has(column));
+}
+
+// Unlike useElementSize(), it measures before the first paint, so no cell is seen to move.
+function useWidth() {
+  const ref = useRef<HTMLDivElement>(null);
+  const [width, setWidth] = useState(Infinity);
+  useLayoutEffect(() => {
+    const element = ref.current as HTMLDivElement;
+    const measure = () => element.clientWidth > 0 && setWidth(element.clientWidth);
+    measure();
+    const observer = new ResizeObserver(measure);
+    observer.observe(element);
+    return () => observer.disconnect();
+  }, []);
+  return { ref, width };
+}
+
 // In place of rows that are not drawn.
 const Spacer = ({ height }: { height: number }) => (
   <tbody aria-hidden>
@@ -52,7 +89,7 @@ const Spacer = ({ height }: { height: number }) => (
   </tbody>
 );
 
-// A table of any length, in which only the visible rows are drawn.
+// A table of any length, in which only the visible rows are drawn. It is never wider than its place.
 export function DataTable<T>({
   label,
   columns,
@@ -61,18 +98,18 @@ export function DataTable<T>({
   rowHeight = 41,
   isHighlighted,
   isDimmed,
-  minWidth,
   onRowClick,
   renderDetails,
 }: Props<T>) {
   const t = useMessages(messages);
   const isMobile = useMediaQuery("(max-width: 48em)", false, { getInitialValueInEffect: false });
   const [order, setOrder] = useState<{ column: string; descending: boolean }>();
-  const visibleColumns = columns.filter((column) => !(isMobile && (column.hideOnMobile || column.stacked)));
+  const box = useWidth();
+  const folded = isMobile ? [] : findFoldedColumns(columns, box.width);
+  const visibleColumns = columns.filter((column) =>
+    isMobile ? !column.hideOnMobile && !column.stacked : !folded.includes(column),
+  );
   const stacked = columns.filter((column) => isMobile && column.stacked);
-  // The head stays in sight, unless the table is wider than the page and scrolls sideways in its box.
-  const isWide =
-    useMediaQuery(`(max-width: ${(minWidth ?? 0) + 264}px)`, false, { getInitialValueInEffect: false }) && !isMobile;
 
   const sorted = useMemo(() => {
     const value = columns.find((column) => column.id === order?.column)?.sortValue;
@@ -99,7 +136,7 @@ export function DataTable<T>({
       className={classes.table}
       aria-label={label}
       aria-rowcount={sorted.length + 1}
-      stickyHeader={!isWide}
+      stickyHeader
       stickyHeaderOffset="var(--bar)"
     >
       <Table.Thead ref={head}>
@@ -107,10 +144,11 @@ export function DataTable<T>({
           {visibleColumns.map((column) => {
             const descending = order?.column === column.id ? order.descending : undefined;
             const Icon = descending === undefined ? IconSelector : descending ? IconChevronDown : IconChevronUp;
+            const width = (isMobile ? column.mobileWidth : undefined) ?? column.width;
             return (
               <Table.Th
                 key={column.id}
-                w={column === visibleColumns[0] && stacked.length > 0 ? undefined : column.width}
+                w={column === visibleColumns[0] && stacked.length > 0 ? undefined : width}
                 ta={column.align}
                 aria-sort={descending === undefined ? undefined : descending ? "descending" : "ascending"}
               >
@@ -137,16 +175,15 @@ export function DataTable<T>({
       {items.map(({ index }) => {
         const row = sorted[index] as T;
         const more = renderDetails?.(row);
+        const rowProps = {
+          "data-marked": isHighlighted?.(row) || undefined,
+          "data-faded": isDimmed?.(row) || undefined,
+          "data-opens": onRowClick !== undefined || undefined,
+          onClick: onRowClick && ((event: MouseEvent) => isRowClick(event) && onRowClick(row)),
+        };
         return (
           <Table.Tbody key={id(row)} data-index={index} ref={isLong ? virtual.measureElement : undefined}>
-            <Table.Tr
-              h={rowHeight}
-              aria-rowindex={index + 2}
-              data-marked={isHighlighted?.(row) || undefined}
-              data-faded={isDimmed?.(row) || undefined}
-              data-opens={onRowClick !== undefined || undefined}
-              onClick={onRowClick && ((event) => isRowClick(event) && onRowClick(row))}
-            >
+            <Table.Tr h={rowHeight} aria-rowindex={index + 2} {...rowProps}>
               {visibleColumns.map((column, columnIndex) => (
                 <Table.Td key={column.id} ta={column.align} className={column.wrap ? undefined : "ellipsis"}>
                   {column.cell(row)}
@@ -159,6 +196,20 @@ export function DataTable<T>({
                 </Table.Td>
               ))}
             </Table.Tr>
+            {folded.length > 0 && (
+              <Table.Tr className={classes.folded} {...rowProps}>
+                <Table.Td colSpan={visibleColumns.length}>
+                  <dl>
+                    {folded.map((column) => (
+                      <div key={column.id}>
+                        <dt>{column.title}</dt>
+                        <dd>{column.cell(row)}</dd>
+                      </div>
+                    ))}
+                  </dl>
+                </Table.Td>
+              </Table.Tr>
+            )}
             {more && (
               <Table.Tr className={classes.details}>
                 <Table.Td colSpan={visibleColumns.length}>{more}</Table.Td>
@@ -170,10 +221,5 @@ export function DataTable<T>({
       {below > 0 && <Spacer height={below} />}
     </Table>
   );
-  if (!isWide) return table;
-  return (
-    <Table.ScrollContainer minWidth={minWidth ?? 0} type="native">
-      {table}
-    </Table.ScrollContainer>
-  );
+  return <div ref={box.ref}>{table}</div>;
 }

@@ -65,7 +65,7 @@ function useColumns(rowCount: number, favorites: ReadonlySet<string>): Column<Ap
     {
       id: "team",
       title: t("team"),
-      width: "10%",
+      width: 110,
       hideOnMobile: true,
       sortValue: (row) => row.team ?? "",
       cell: (row) => row.team,

@@ -59,7 +59,7 @@ export function useActivityColumns(rowCount: number): Column<Schemas["Applicatio
     {
       id: "instances",
       title: t("instances"),
-      width: "17%",
+      width: 150,
       stacked: true,
       sortValue: ({ name }) => listInstances(name)?.length ?? 0,
       cell: ({ name }) =>
@@ -72,7 +72,6 @@ export function useActivityColumns(rowCount: number): Column<Schemas["Applicatio
     {
       id: "changes",
       title: t("changes"),
-      width: "30%",
       stacked: true,
       sortValue: ({ name }) => listChanges(name)?.length ?? 0,
       cell: ({ name }) =>

@@ -38,7 +38,8 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
     {
       id: "time",
       title: t("time"),
-      width: "min(252px, 42vw)",
+      width: 252,
+      mobileWidth: 164,
       wrap: true,
       cell: (record) => {
         const time = formatDateTime(new Date(record.time));
@@ -58,7 +59,7 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
         );
       },
     },
-    { id: "actor", title: t("who"), width: "max(96px, 10vw)", hideOnMobile: true, cell: (record) => record.actor },
+    { id: "actor", title: t("who"), width: 128, hideOnMobile: true, cell: (record) => record.actor },
     {
       id: "action",
       title: t("action"),

@@ -60,7 +60,7 @@ export function SearchResults({
     {
       id: "application",
       title: t("application"),
-      width: "15%",
+      width: 150,
       hideOnMobile: true,
       sortValue: ({ address }) => address.app,
       cell: ({ address }) => (

@@ -88,7 +88,8 @@ function useColumns(showPassword: (name: string, password: string) => void): Col
     {
       id: "name",
       title: t("user"),
-      width: "max(130px, 18vw)",
+      width: 230,
+      mobileWidth: 130,
       sortValue: (user) => user.name,
       cell: (user) => (
         <>

@@ -100,7 +100,7 @@ export default function AccessTab({ app, isShared }: { app: string; isShared: bo
   const permissionColumn = (id: "read" | "reveal" | "publish"): Column<Entry> => ({
     id,
     title: t(id),
-    width: "max(110px, 12vw)",
+    width: 140,
     hideOnMobile: true,
     wrap: true,
     sortValue: (entry) => -entry[id].length,
@@ -118,7 +118,8 @@ export default function AccessTab({ app, isShared }: { app: string; isShared: bo
     {
       id: "who",
       title: t("who"),
-      width: "max(130px, 16vw)",
+      width: 200,
+      mobileWidth: 130,
       sortValue: (entry) => entry.name,
       cell: ({ name, description }) => (
         <>

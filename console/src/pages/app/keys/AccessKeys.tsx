@@ -101,7 +101,7 @@ function useColumns(withApplications: boolean): Column<Key>[] {
   const application: Column<Key> = {
     id: "application",
     title: t("application"),
-    width: "max(110px, 13vw)",
+    width: 150,
     stacked: true,
     sortValue: (key) => key.applications.join(),
     cell: (key) => <Applications {...key} />,
@@ -164,7 +164,7 @@ function useColumns(withApplications: boolean): Column<Key>[] {
       id: "description",
       title: t("description"),
       hideOnMobile: true,
-      cell: ({ description }) => <span title={description}>{description}</span>,
+      cell: ({ description }) => description && <span title={description}>{description}</span>,
     },
     {
       id: "addresses",
