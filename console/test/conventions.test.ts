@@ -62,6 +62,11 @@ for (const language of ["en", "zh"] as const)
   test(`the end of a freeze time and an audit record have the same form, with the zone (${language})`, async () => {
     const page = await console.open("/", { language });
     await page.getByText("2099-01-01 08:00:00 UTC+8").waitFor();
+    // Here the time is in a sentence of the node.
+    const number = await console.node.openChange(`prod/shop/default/${language}.yaml`, "a: 1\n", {});
+    await goTo(page, `/changes/${number}`);
+    await page.getByText("2099-01-01 08:00:00 UTC+8").first().waitFor();
+    assert.equal(await page.getByText("2099-01-01T").count(), 0);
     await goTo(page, "/audit");
     await page
       .getByText(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC\+8$/)

@@ -1,8 +1,9 @@
-// The Chinese sentences of errors, without a browser.
+// The Chinese sentences of errors, and the times in them, without a browser.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { renderErrorMessage } from "../src/i18n/errorMessage.ts";
+import { localizeTimes } from "../src/i18n/time.ts";
 
 const templates = { missing: "没有{name:q}；现有：{names}", failed: "第 {step} 步失败：{cause}", again: "；请重试" };
 const missing = { reason: "missing", values: { name: "$& {names}", names: ["a", "b"] } };
@@ -15,6 +16,15 @@ test("texts, numbers, lists and causes fill the fields", () => {
 test("the latest context comes first, and advice last", () => {
   const values = { step: 1, cause: "x", context: ["inner", "outer"], advice: [{ reason: "again", values: {} }] };
   assert.equal(renderErrorMessage(templates, { reason: "failed", values }), "outer：inner：第 1 步失败：x；请重试");
+});
+
+test("the times of a node become local, and those in a user's text stay", () => {
+  process.env["TZ"] = "Asia/Shanghai";
+  const [time, local] = ["2027-01-01T20:00:00.000Z", "2027-01-02 04:00:00 UTC+8"];
+  assert.equal(localizeTimes(`from ${time} until ${time}. Wait`), `from ${local} until ${local}. Wait`);
+  assert.equal(localizeTimes(`直到${time}。`), `直到${local}。`);
+  for (const text of [`"${time}" is no number`, `“${time}”`, `dev/shop/${time}`, "2027-13-01T20:00:00.000Z"])
+    assert.equal(localizeTimes(text), text);
 });
 
 test("an error of another release has no sentence", () => {

@@ -1,4 +1,5 @@
 import { loadErrorMessages, translateError } from "../i18n/errors";
+import { localizeTimes } from "../i18n/time";
 import type { components } from "./schema";
 
 type Body = components["schemas"]["Error"];
@@ -54,8 +55,9 @@ export async function parseApiError(response: Response): Promise<ApiError> {
 
 // Returns a localized message for an exception, an error embedded in a response, or a validation problem.
 export function formatError(error: unknown): string {
-  if (typeof error !== "object" || error === null || !("message" in error)) return String(error);
-  return translateError("localized_message" in error ? error.localized_message : error) ?? String(error.message);
+  if (typeof error !== "object" || error === null || !("message" in error)) return localizeTimes(String(error));
+  const translated = translateError("localized_message" in error ? error.localized_message : error);
+  return localizeTimes(translated ?? String(error.message));
 }
 
 // Returns the localized message of a validation problem, without the config name and the position.

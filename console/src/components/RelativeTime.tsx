@@ -2,7 +2,10 @@ import { Tooltip } from "@mantine/core";
 import { useEffect, useState } from "react";
 
 import { getLanguage, useMessages, type Language } from "../i18n";
+import { formatDateTime } from "../i18n/time";
 import { messages } from "./messages";
+
+export { formatDate, formatDateTime, formatHourMinute, formatTimeOfDay } from "../i18n/time";
 
 const units = [
   ["year", 365 * 86_400],
@@ -25,24 +28,6 @@ export function formatRelativeTime(time: Date, now = new Date()): string {
   const [unit, size] = units.find(([, length]) => Math.abs(seconds) >= length) ?? ["second", 1];
   return relative[getLanguage()].format(Math.trunc(seconds / size), unit);
 }
-
-const padTwoDigits = (number: number) => String(number).padStart(2, "0");
-
-function formatTimeZone(time: Date) {
-  const offsetMinutes = -time.getTimezoneOffset();
-  if (offsetMinutes === 0) return "UTC";
-  const [hours, minutes] = [Math.floor(Math.abs(offsetMinutes) / 60), Math.abs(offsetMinutes) % 60];
-  return `UTC${offsetMinutes > 0 ? "+" : "-"}${hours}${minutes > 0 ? `:${padTwoDigits(minutes)}` : ""}`;
-}
-
-// Parts of formatDateTime(), for a gutter or the axis of a chart.
-export const formatDate = (time: Date) =>
-  `${time.getFullYear()}-${padTwoDigits(time.getMonth() + 1)}-${padTwoDigits(time.getDate())}`;
-export const formatHourMinute = (time: Date) => `${padTwoDigits(time.getHours())}:${padTwoDigits(time.getMinutes())}`;
-export const formatTimeOfDay = (time: Date) => `${formatHourMinute(time)}:${padTwoDigits(time.getSeconds())}`;
-
-// "2026-01-02 15:04:05 UTC+8" in every language, in the browser's time zone.
-export const formatDateTime = (time: Date) => `${formatDate(time)} ${formatTimeOfDay(time)} ${formatTimeZone(time)}`;
 
 // "3 minutes ago", with the exact local time on hover.
 export function RelativeTime({ at }: { at: string | undefined }) {
