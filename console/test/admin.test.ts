@@ -188,7 +188,11 @@ test("environments have an order, a colour, and one is production", async () => 
   const page = await console.open("/settings?tab=environments");
   const rows = page.getByRole("table", { name: "Environments" }).getByRole("row");
   await page.getByRole("button", { name: "Move prod up" }).click();
-  await rows.nth(2).getByText("prod").waitFor();
+  await rows
+    .filter({ has: page.getByRole("button", { name: /^Delete/ }) })
+    .nth(1)
+    .getByText("prod")
+    .waitFor();
   await page.getByRole("switch", { name: "staging is production" }).click({ force: true });
   await eventually(
     "it is production",
@@ -196,6 +200,8 @@ test("environments have an order, a colour, and one is production", async () => 
   );
   await page.getByRole("button", { name: "Delete prod" }).click();
   await page.getByText("prod still contains configs").waitFor();
+  await page.getByRole("textbox", { name: "New environment" }).fill("prod");
+  await page.getByText("prod already exists").waitFor();
 });
 
 test("two environments are moved one right after the other", async () => {
@@ -283,6 +289,14 @@ test("a viewer sees no pages for administrators", async () => {
   }
 });
 
+test("an operator starts on Nodes, and is offered only the pages that the role can read", async () => {
+  await console.node.addUser("operator", password, { role: "operator" });
+  const page = await console.open("/", { username: "operator", password });
+  await page.getByRole("heading", { level: 1, name: "Nodes" }).waitFor();
+  const links = page.getByRole("navigation", { name: "Main navigation" }).getByRole("link");
+  assert.deepEqual(await links.allTextContents(), ["Audit log", "Nodes"]);
+});
+
 test("markup in names is shown as text", async () => {
   const page = await console.open("/access");
   await page.getByText("<img src=x").first().waitFor();
@@ -309,8 +323,12 @@ test("a team gets a member, a role, an application and a rule on its page", asyn
   await section("Rules")
     .getByRole("combobox", { name: /mail in prod/ })
     .selectOption("2");
-  const stored = () => console.node.request<{ rules: { approvals?: number }[] }>("GET", "teams/mail");
+  const stored = () =>
+    console.node.request<{ description: string; rules: { approvals?: number }[] }>("GET", "teams/mail");
   await eventually("the rule is stored", async () => (await stored()).rules[0]?.approvals === 2);
+  await page.getByRole("textbox", { name: "Description" }).fill("Sends the mail");
+  await page.keyboard.press("Enter");
+  await eventually("Enter saves the description", async () => (await stored()).description === "Sends the mail");
 });
 
 test("an auditor is led to who has access, and not to configs", async () => {

@@ -49,6 +49,23 @@ test("the form of the steps keeps what someone else has added, and asks for the 
   assert.deepEqual((await save()).steps.guards, [{ webhook_url: "http://127.0.0.1:2", on_failure: "pause" }]);
 });
 
+test("an auditor sees the guard of the steps, and no control for a rule", async () => {
+  const guard = { prometheus_url: node.url, query: "up == 0" }; // Nothing is rolled out, so nobody asks it.
+  await node.request("PUT", "environments/audited", { approvals: 2, steps: { guard } });
+  await node.addUser("zhou", "a password of zhou", { role: "auditor" });
+  const page = await console.open("/settings", { username: "zhou", password: "a password of zhou" });
+  const dialog = page.getByRole("dialog");
+  const controls = page.locator("main, [role=dialog]").locator("input, select, [type=submit]");
+  await page.getByRole("row", { name: "audited No No 2" }).getByRole("button", { name: "Steps for" }).click();
+  await dialog.getByRole("row", { name: `Guard ${node.url}` }).waitFor();
+  await dialog.getByText("up == 0").waitFor();
+  assert.equal(await controls.count(), 0);
+  await page.keyboard.press("Escape");
+  await page.getByRole("button", { name: "Freeze times for audited" }).click();
+  await dialog.getByText("During a freeze time").waitFor();
+  assert.equal(await controls.count(), 0);
+});
+
 test("new content for a gray release reaches only its instances, also after a review", async () => {
   await node.request("PUT", "environments/reviewed", {});
   const key = "reviewed/shop/default/a.yaml";

@@ -10,7 +10,7 @@ import {
   IconUsers,
 } from "@tabler/icons-react";
 
-import { useCan, useCanEverywhere, useIsAuditOnly } from "../api/authorization";
+import { useCan, useCanEverywhere } from "../api/authorization";
 import { defineMessages, useMessages } from "../i18n";
 
 const messages = defineMessages("navigation", {
@@ -42,11 +42,13 @@ const messages = defineMessages("navigation", {
 export function useNavigation() {
   const can = useCan();
   const canEverywhere = useCanEverywhere();
-  const canRead = !useIsAuditOnly();
+  const canRead = can("read");
+  // An operator sees no application. A user without a role keeps these pages, which say whom to ask for one.
+  const canBrowse = canRead || can("inspect") || can("manage_keys") || !canEverywhere("operate");
   const t = useMessages(messages);
   const pages = [
-    { to: "/", label: t("changes"), icon: IconGitPullRequest, visible: true },
-    { to: "/apps", label: t("applications"), icon: IconApps, visible: true },
+    { to: "/", label: t("changes"), icon: IconGitPullRequest, visible: canBrowse },
+    { to: "/apps", label: t("applications"), icon: IconApps, visible: canBrowse },
     { to: "/compare", label: t("compare"), icon: IconArrowsDiff, visible: canRead },
     { to: "/search", label: t("search"), icon: IconSearch, visible: canRead },
     { to: "/instances", label: t("instances"), icon: IconTopologyStar3, visible: canRead },

@@ -113,7 +113,9 @@ function useCommands(show: (dialog: Dialog) => void): (PaletteEntry & { names: s
     ...tabs
       .filter(({ visible }) => visible)
       .map(({ id, icon, label, target }) => command(id, icon, label, () => void navigate(target))),
-    command("plain passwords secrets", IconLockOpen, t("passwords"), () => void navigate({ to: "/passwords" })),
+    ...(can("read")
+      ? [command("plain passwords secrets", IconLockOpen, t("passwords"), () => void navigate({ to: "/passwords" }))]
+      : []),
     command("language", IconLanguage, t("language"), () => setLanguage(getLanguage() === "zh" ? "en" : "zh")),
     command("dark light", IconSunMoon, t(other), () => setColorScheme(other)),
     command("shortcuts", IconKeyboard, t("shortcuts"), () => show("shortcuts")),

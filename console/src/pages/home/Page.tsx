@@ -12,7 +12,7 @@ import {
 } from "@mantine/core";
 import { IconActivity, IconFilter, IconHistory, IconX } from "@tabler/icons-react";
 import { useInfiniteQuery, useQuery } from "@tanstack/react-query";
-import { getRouteApi } from "@tanstack/react-router";
+import { getRouteApi, Navigate } from "@tanstack/react-router";
 
 import { applicationsQuery, useCan } from "../../api/authorization";
 import { activeChangesQuery, isInProgress, listChanges, useWaitingChanges, type Change } from "../../api/changes";
@@ -20,6 +20,7 @@ import { dependsOn } from "../../api/dependencies";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { ButtonLink } from "../../components/links";
 import { formatActor } from "../../components/names";
+import { useNavigation } from "../../components/navigation";
 import { Page as Frame } from "../../components/Page";
 import { ScopeFilter } from "../../components/ScopeFilter";
 import { minutesAgo } from "../../components/TimeInput";
@@ -227,6 +228,7 @@ export default function Page() {
   const isEmpty = useQuery(applicationsQuery).data?.length === 0;
   const [dialog, setDialog] = useState<"back" | "new" | "import">();
   const close = () => setDialog(undefined);
+  if (!useNavigation().some(({ to }) => to === "/")) return <Navigate to="/nodes" replace />;
   return (
     <Frame
       title={t("title")}

@@ -38,33 +38,27 @@ function Section({ title, description, children }: { title: string; description:
 
 function Rules({ team }: Props) {
   const t = useMessages(messages);
-  const isTeamAdmin = useIsTeamAdmin();
   const environments = useQuery(environmentsQuery).data ?? [];
   const row = ({ name: env, allow_quick_rollback: isAllowed = false }: Schemas["Environment"]) => {
     const rules = team.rules.find((rule) => rule.environment === env);
     const target = { ...rules, name: t("team_in", { team: team.name, env }), team: { name: team.name, env } };
-    const cells = isTeamAdmin(team.name, env)
-      ? {
-          approvals: <ApprovalsSelect {...target} />,
-          freezes: <FreezeEditor {...target} />,
-          steps: <RequiredSteps {...target} />,
-          quick: <QuickRollbackSwitch {...target} checked={rules?.quick_rollback ?? false} isAllowed={isAllowed} />,
-        }
-      : {
-          approvals: rules?.approvals,
-          freezes: rules?.freezes?.length,
-          steps: rules?.steps && t("required"),
-          quick: rules?.quick_rollback && t(isAllowed ? "quick_on" : "quick_not_allowed"),
-        };
     return (
       <Table.Tr key={env}>
         <Table.Td>
           <EnvironmentBadge name={env} />
         </Table.Td>
-        <Table.Td>{cells.approvals ?? "–"}</Table.Td>
-        <Table.Td>{cells.freezes ?? "–"}</Table.Td>
-        <Table.Td>{cells.steps ?? "–"}</Table.Td>
-        <Table.Td>{cells.quick ?? "–"}</Table.Td>
+        <Table.Td>
+          <ApprovalsSelect {...target} />
+        </Table.Td>
+        <Table.Td>
+          <FreezeEditor {...target} />
+        </Table.Td>
+        <Table.Td>
+          <RequiredSteps {...target} />
+        </Table.Td>
+        <Table.Td>
+          <QuickRollbackSwitch {...target} checked={rules?.quick_rollback ?? false} isAllowed={isAllowed} />
+        </Table.Td>
       </Table.Tr>
     );
   };
@@ -135,6 +129,7 @@ export function TeamDetails({ team, onClose }: Props & { onClose: () => void }) 
           label={t("description")}
           defaultValue={team.description}
           onBlur={(event) => describe(event.currentTarget.value)}
+          onKeyDown={(event) => event.key === "Enter" && !event.nativeEvent.isComposing && event.currentTarget.blur()}
         />
       ) : (
         <Text size="sm">{team.description}</Text>

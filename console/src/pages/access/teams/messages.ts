@@ -45,10 +45,7 @@ export const messages = defineMessages("access.teams", {
     approvals: "Approvals",
     freezes: "Freeze times",
     steps: "Steps",
-    required: "required",
     quick: "Quick rollback",
-    quick_on: "on",
-    quick_not_allowed: "Not allowed by the environment",
   },
   zh: {
     title: "团队",
@@ -93,9 +90,6 @@ export const messages = defineMessages("access.teams", {
     approvals: "审批人数",
     freezes: "封网时间",
     steps: "分批发布",
-    required: "必须",
     quick: "快速回滚",
-    quick_on: "已开启",
-    quick_not_allowed: "环境未允许",
   },
 });

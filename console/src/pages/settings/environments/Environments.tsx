@@ -53,7 +53,7 @@ function DescriptionInput({ name, description }: Environment) {
       value={input ?? description}
       onChange={(event) => setInput(event.currentTarget.value)}
       onBlur={save}
-      onKeyDown={(event) => event.key === "Enter" && event.currentTarget.blur()}
+      onKeyDown={(event) => event.key === "Enter" && !event.nativeEvent.isComposing && event.currentTarget.blur()}
     />
   );
 }
@@ -162,9 +162,11 @@ function AddForm({ environments }: { environments: Environment[] }) {
   const [from, setFrom] = useState("");
   const [isCopying, setCopying] = useState(false);
   const add = useMutation({ mutationFn: () => updateEnvironment(name.trim(), {}), onSuccess: () => setName("") });
+  // The node would report success, because the same request changes an environment.
+  const isTaken = !add.isPending && !isCopying && environments.some((item) => item.name === name.trim());
   const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
-    if (!name.trim()) return;
+    if (!name.trim() || isTaken) return;
     if (from) setCopying(true);
     else add.mutate();
   };
@@ -175,6 +177,7 @@ function AddForm({ environments }: { environments: Environment[] }) {
           label={t("new_name")}
           value={name}
           onChange={(event) => setName(event.currentTarget.value)}
+          error={isTaken}
           spellCheck={false}
           w={240}
         />
@@ -188,6 +191,9 @@ function AddForm({ environments }: { environments: Environment[] }) {
           {t("add")}
         </Button>
       </Group>
+      <Text size="xs" c="var(--mantine-color-error)" mt={4} role="status">
+        {isTaken && t("name_taken", { name: name.trim() })}
+      </Text>
       {add.error && <ErrorAlert error={add.error} />}
       {isCopying && (
         <CopyEnvironmentDialog
@@ -222,7 +228,8 @@ export default function Environments() {
     {
       id: "name",
       title: t("name"),
-      width: "max(110px, 10vw)",
+      width: 120,
+      mobileWidth: 110,
       cell: (environment) => <EnvironmentBadge name={environment.name} />,
     },
     {
@@ -256,14 +263,14 @@ export default function Environments() {
     {
       id: "strict",
       title: t("strict"),
-      width: 130,
+      width: 88,
       hideOnMobile: true,
       cell: (environment) => <RefuseWarningsSwitch {...environment} />,
     },
     {
       id: "declared",
       title: t("declared"),
-      width: 96,
+      width: 88,
       hideOnMobile: true,
       cell: (environment) => <DeclaredOnlySwitch {...environment} />,
     },
@@ -279,7 +286,7 @@ export default function Environments() {
     {
       id: "quick",
       title: t("quick"),
-      width: 96,
+      width: 88,
       hideOnMobile: true,
       cell: ({ name, allow_quick_rollback = false }) => (
         <QuickRollbackSwitch name={name} checked={allow_quick_rollback} />

@@ -20,7 +20,7 @@ import { ErrorAlert } from "../../../components/ErrorAlert";
 import { notifyError } from "../../../components/notify";
 import { formatDateTime } from "../../../components/RelativeTime";
 import { getLanguage, useMessages } from "../../../i18n";
-import { updateRules, type RuleTarget } from "./mutations";
+import { updateRules, useCanUpdateRules, type RuleTarget } from "./mutations";
 import { messages } from "./messages";
 
 type Freeze = Schemas["Freeze"];
@@ -147,6 +147,7 @@ export function FreezeEditor(target: RuleTarget) {
   const { name, freezes = [], frozen_until: until } = target;
   const t = useMessages(messages);
   const [isOpen, setOpen] = useState(false);
+  const canUpdate = useCanUpdateRules(target);
   const state = until ? t("frozen") : freezes.length > 0 ? String(freezes.length) : t("no_freezes");
   return (
     <>
@@ -175,10 +176,10 @@ export function FreezeEditor(target: RuleTarget) {
                   </Text>
                 )}
               </div>
-              <RemoveButton target={target} freeze={freeze} />
+              {canUpdate && <RemoveButton target={target} freeze={freeze} />}
             </Group>
           ))}
-          <AddForm target={target} />
+          {canUpdate && <AddForm target={target} />}
         </Stack>
       </Modal>
     </>

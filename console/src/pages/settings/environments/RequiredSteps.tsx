@@ -11,8 +11,9 @@ import { messages as stepMessages } from "../../../components/audience/messages"
 import { StepFields } from "../../../components/audience/StepFields";
 import { ErrorAlert } from "../../../components/ErrorAlert";
 import { useMessages } from "../../../i18n";
-import { updateEnvironment, updateRules, type RuleTarget } from "./mutations";
+import { updateEnvironment, updateRules, useCanUpdateRules, type RuleTarget } from "./mutations";
 import { messages } from "./messages";
+import { StepsSummary } from "./StepsSummary";
 
 function Form({ environment, onClose }: { environment: RuleTarget; onClose: () => void }) {
   const t = useMessages(messages);
@@ -96,6 +97,7 @@ export function RequiredSteps(environment: RuleTarget) {
   const t = useMessages(messages);
   const [isOpen, setOpen] = useState(false);
   const close = () => setOpen(false);
+  const canUpdate = useCanUpdateRules(environment);
   const title = t("steps_of", { name: environment.name });
   const state = t(environment.steps ? "steps_required" : "no_steps");
   return (
@@ -111,7 +113,7 @@ export function RequiredSteps(environment: RuleTarget) {
       </Button>
       {isOpen && (
         <Modal opened onClose={close} title={title} size="lg">
-          <Form environment={environment} onClose={close} />
+          {canUpdate ? <Form environment={environment} onClose={close} /> : <StepsSummary {...environment} />}
         </Modal>
       )}
     </>

@@ -7,7 +7,7 @@ import type { Schemas } from "../../../api/client";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { notifyError } from "../../../components/notify";
 import { useMessages } from "../../../i18n";
-import { updateEnvironment, updateRules, type RuleTarget } from "./mutations";
+import { updateEnvironment, updateRules, useCanUpdateRules, type RuleTarget } from "./mutations";
 import { messages } from "./messages";
 
 type Environment = Schemas["Environment"];
@@ -22,6 +22,7 @@ export function ApprovalsSelect(target: RuleTarget) {
     onError: notifyError,
     onSettled: close,
   });
+  if (!useCanUpdateRules(target)) return approvals || t("no_approvals");
   const choose = (count: number) => (count < approvals ? setFewer(count) : save.mutate({ approvals: count }));
   return (
     <ConfirmPopover
@@ -49,6 +50,7 @@ export function ApprovalsSelect(target: RuleTarget) {
 }
 
 interface RuleSwitchProps {
+  target: RuleTarget;
   checked: boolean;
   weakerValue: boolean; // switching to it is confirmed first
   label: string;
@@ -59,10 +61,13 @@ interface RuleSwitchProps {
   onSave: (checked: boolean) => Promise<unknown>;
 }
 
-function RuleSwitch({ checked, weakerValue, label, title, description, question, action, onSave }: RuleSwitchProps) {
+function RuleSwitch(props: RuleSwitchProps) {
+  const { target, checked, weakerValue, label, title, description, question, action, onSave } = props;
+  const t = useMessages(messages);
   const [isConfirming, setConfirming] = useState(false);
   const close = () => setConfirming(false);
   const save = useMutation({ mutationFn: onSave, onError: notifyError, onSettled: close });
+  if (!useCanUpdateRules(target)) return <span title={title}>{description ?? t(checked ? "yes" : "no")}</span>;
   return (
     <ConfirmPopover
       opened={isConfirming}
@@ -91,6 +96,7 @@ export function RefuseWarningsSwitch({ name, refuse_warnings: refused = [] }: En
   const t = useMessages(messages);
   return (
     <RuleSwitch
+      target={{ name }}
       checked={refused.length > 0}
       weakerValue={false}
       label={t("strict_of", { name })}
@@ -106,6 +112,7 @@ export function DeclaredOnlySwitch({ name, declared_applications_only: checked =
   const t = useMessages(messages);
   return (
     <RuleSwitch
+      target={{ name }}
       checked={checked}
       weakerValue={false}
       label={t("declared_of", { name })}
@@ -126,6 +133,7 @@ export function QuickRollbackSwitch({
   const { name, team } = target;
   return (
     <RuleSwitch
+      target={target}
       checked={checked}
       weakerValue
       label={t("quick_of", { name })}
