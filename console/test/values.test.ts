@@ -47,7 +47,9 @@ test("blame names the author of each line, also while one types, and leads to th
   await page.keyboard.press("Enter");
   await explanation.getByRole("heading", { name: "pool.size = 20" }).waitFor();
   assert.equal(await page.getByRole("main").getByRole("textbox").count(), 1, "unused options are folded away");
-  await page.getByRole("button", { name: "Options (prod)" }).click();
+  assert.equal(await page.getByRole("combobox", { name: "Environment" }).inputValue(), "prod");
+  await explanation.getByRole("definition").getByText("prod", { exact: true }).waitFor();
+  await page.getByRole("button", { name: "Options" }).click();
   await page.getByRole("textbox", { name: "Profiles" }).waitFor();
 });
 

@@ -14,7 +14,8 @@ import { getLanguage, useMessages } from "../../../i18n";
 import { configsQuery } from "../configs/queries";
 import { NewKeySecrets } from "../keys/NewKeySecrets";
 import { ConnectionStatus } from "./ConnectionStatus";
-import { renderSnippet, isShellSafe, findBlocker, guideSections, fileStem, placeholders } from "./guide";
+import { findBlocker, guideSections } from "./guide";
+import { fileStem, placeholders, renderSnippet } from "./snippet";
 import { GuideBlocks } from "./GuideBlocks";
 import { DeniedRequests } from "./DeniedRequests";
 import { messages } from "./messages";
@@ -51,7 +52,7 @@ export default function ConnectTab({ app }: { app: string }) {
     environments[0] ??
     "";
   const available = (configs ?? []).filter(
-    (config) => config.environment === environment && config.cluster === "default" && isShellSafe(config.name),
+    (config) => config.environment === environment && config.cluster === "default",
   );
   const [selectedConfig, setSelectedConfig] = useState<string>();
   const config =
@@ -157,8 +158,8 @@ export default function ConnectTab({ app }: { app: string }) {
                 )}
                 {blocker !== "no_keys" && (
                   <GuideBlocks
-                    parts={section.parts.map(({ text, code }) =>
-                      code ? { code: renderSnippet(code, snippetParams) } : { text },
+                    parts={section.parts.map(({ text, code, syntax = "" }) =>
+                      code ? { code: renderSnippet(code, syntax, snippetParams) } : { text },
                     )}
                   />
                 )}

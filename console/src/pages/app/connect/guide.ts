@@ -3,11 +3,13 @@ import english from "../../../../../docs/users/connect.md?raw";
 import chinese from "../../../../../docs/zh/users/connect.md?raw";
 
 import type { Language } from "../../../i18n";
+import { fileStem, placeholders } from "./snippet";
 
 // Prose, or code to paste.
 export interface GuideBlock {
   text?: string;
   code?: string;
+  syntax?: string; // of the code, as its fence names it
 }
 
 export interface GuideSection {
@@ -26,7 +28,7 @@ const parseBlocks = (body: string): GuideBlock[] =>
     .split(/^```/m)
     .map((part, index): GuideBlock =>
       index % 2 === 1
-        ? { code: part.slice(part.indexOf("\n") + 1).trimEnd() }
+        ? { code: part.slice(part.indexOf("\n") + 1).trimEnd(), syntax: part.slice(0, part.indexOf("\n")) }
         : { text: withoutLinks(part.trim()) || undefined },
     )
     .filter(isPart);
@@ -42,23 +44,6 @@ export const guideSections = (language: Language): GuideSection[] =>
     })
     .filter(({ parts }) => parts.some((part) => part.code));
 
-export interface SnippetParams {
-  server: URL;
-  environment: string;
-  application: string;
-  config: string; // its name
-  key: string; // in that config
-}
-
-// The sample names in the guide, which renderSnippet() replaces.
-export const placeholders = { config: "application.properties", key: "greeting" };
-
-// Returns whether the name can be inserted into code and shell commands without quoting.
-export const isShellSafe = (name: string) => /^[\p{L}\p{N}_][\p{L}\p{N}_./-]*$/u.test(name);
-
-// The name without its extension, as Apollo and Spring use it; undefined for a format without keys.
-export const fileStem = (config: string) => /^(.+)\.(properties|ya?ml|json|toml)$/.exec(config)?.[1];
-
 const mentions = ({ parts }: GuideSection, text: string) =>
   parts.some(({ code }) => code?.toLowerCase().includes(text));
 
@@ -73,27 +58,4 @@ export function findBlocker(section: GuideSection, { name, format }: { name: str
   if (!mentions(section, "configserver:")) return undefined;
   if (!fileStem(name)) return "no_keys";
   return /^application[.-]/.test(name) ? undefined : "needs_import";
-}
-
-export function renderSnippet(code: string, { server, environment, application, config, key }: SnippetParams): string {
-  const port = server.port || (server.protocol === "https:" ? "443" : "80");
-  const path = server.pathname.replace(/\/$/, "");
-  const replacements: Record<string, string> = {
-    "http://127.0.0.1:8848": server.origin + path,
-    // Only Nacos has an address without a scheme.
-    "127.0.0.1:8848": `${server.hostname}:${port}${path && `\n    context-path: ${path}/nacos`}`,
-    prod: environment,
-    shop: application,
-    [`=${placeholders.config}`]: `=${config.split("/").at(-1)}`, // a local file
-    [placeholders.config]: config,
-    '"application"': `"${fileStem(config) ?? config}"`,
-    [`["${placeholders.key}"]`]: `["${key.replaceAll(".", ":")}"]`, // .NET
-    [placeholders.key]: key,
-    [placeholders.key.toUpperCase()]: key.toUpperCase().replaceAll("-", "").replaceAll(".", "_"),
-  };
-  // In one pass: the name of a config may contain "prod".
-  const patterns = Object.keys(replacements).map((text) =>
-    /^\w+$/.test(text) ? `\\b${text}\\b` : text.replace(/[.[\]]/g, "\\$&"),
-  );
-  return code.replace(new RegExp(patterns.join("|"), "g"), (text) => replacements[text] ?? text);
 }

@@ -40,6 +40,13 @@ function Form({ params, environments }: { params: ExplainQuery; environments: st
   return (
     <form onSubmit={handleSubmit}>
       <Group gap="sm" align="flex-end" mb="md">
+        <NativeSelect
+          name="environment"
+          label={t("environment")}
+          data={environments}
+          value={environment}
+          onChange={(event) => setEnvironment(event.currentTarget.value)}
+        />
         <TextInput {...field("key", "server.port")} maw={480} required withAsterisk={false} />
         <Button type="submit">{t("explain")}</Button>
         <Button
@@ -48,18 +55,10 @@ function Form({ params, environments }: { params: ExplainQuery; environments: st
           aria-expanded={showOptions}
           onClick={() => setShowOptions(!showOptions)}
         >
-          {t("options", { environment })}
+          {t("options")}
         </Button>
       </Group>
       <Group gap="sm" align="flex-end" mb="lg" display={showOptions ? undefined : "none"}>
-        <NativeSelect
-          name="environment"
-          label={t("environment")}
-          data={environments}
-          value={environment}
-          onChange={(event) => setEnvironment(event.currentTarget.value)}
-          flex="1 1 140px"
-        />
         <TextInput {...field("cluster", "default")} />
         <NativeSelect
           label={t("client")}
@@ -108,7 +107,9 @@ function ExplainResult({ app, params, name }: { app: string; params: ExplainQuer
   const error = revealed.error ?? result.error;
   if (error) return <ErrorAlert error={error} onRetry={() => (revealed.reset(), void result.refetch())} />;
   if (!result.data) return <Skeleton h={160} />;
-  return <Explanation explanation={revealed.data ?? result.data} onReveal={() => revealed.mutate()} />;
+  return (
+    <Explanation explanation={revealed.data ?? result.data} environment={env} onReveal={() => revealed.mutate()} />
+  );
 }
 
 export default function ExplainTab({ app }: { app: string }) {

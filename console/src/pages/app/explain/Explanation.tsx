@@ -6,6 +6,7 @@ import type { Schemas } from "../../../api/client";
 import { parseAddress } from "../../../api/address";
 import { useCan } from "../../../api/authorization";
 import { DataTable, type Column } from "../../../components/DataTable";
+import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
 import { LastChange } from "../../../components/LastChange";
 import { ChangeLink } from "../../../components/changes/ChangeLink";
 import { AnchorLink, ConfigLink } from "../../../components/links";
@@ -59,7 +60,13 @@ const DetailItem = ({ name, children }: { name: string; children: ReactNode }) =
   </>
 );
 
-export function Explanation({ explanation, onReveal }: { explanation: Schemas["Explanation"]; onReveal: () => void }) {
+interface Props {
+  explanation: Schemas["Explanation"];
+  environment: string;
+  onReveal: () => void;
+}
+
+export function Explanation({ explanation, environment, onReveal }: Props) {
   const t = useMessages(messages);
   const can = useCan();
   const { key, source, changed, previous, origin, instance, overridden, similar, unread, configs } = explanation;
@@ -68,12 +75,11 @@ export function Explanation({ explanation, onReveal }: { explanation: Schemas["E
     return value === undefined && can("reveal", { environment: env, application: app });
   });
   const columns: Column<Source>[] = [
-    { id: "value", title: t("value"), width: "25%", wrap: true, cell: ({ value }) => <Value value={value} /> },
+    { id: "value", title: t("value"), wrap: true, cell: ({ value }) => <Value value={value} /> },
     { id: "from", title: t("from"), wrap: true, cell: (source) => <SourceLink source={source} /> },
     {
       id: "reason",
       title: t("reason"),
-      width: "27%",
       wrap: true,
       cell: ({ overridden_by }) => t(lookUp(overriddenBy, overridden_by) ?? "priority"),
     },
@@ -108,6 +114,9 @@ export function Explanation({ explanation, onReveal }: { explanation: Schemas["E
           )}
         </Group>
         <dl className={classes.facts}>
+          <DetailItem name={t("environment")}>
+            <EnvironmentBadge name={environment} />
+          </DetailItem>
           {!source && explanation.skipped && (
             <DetailItem name={t("skipped")}>{explanation.skipped.join(", ")}</DetailItem>
           )}

@@ -42,7 +42,7 @@ export const messages = defineMessages("explain", {
     unread_secret: "{{name}} is secret, and you do not have permission to see it.",
     unread_shared: "You do not have access to the shared application ({{name}}).",
     unread_directive: "An encrypted value in {{name}} selects profiles or imports.",
-    options: "Options ({{environment}})",
+    options: "Options",
     by_change: "Replaced by a change in progress",
   },
   zh: {
@@ -86,7 +86,7 @@ export const messages = defineMessages("explain", {
     unread_secret: "{{name}} 是机密配置，您无权查看。",
     unread_shared: "您无权读取共享应用（{{name}}）。",
     unread_directive: "{{name}} 中有加密的值用于选择 profile 或导入配置。",
-    options: "选项（{{environment}}）",
+    options: "选项",
     by_change: "被进行中的变更取代",
   },
 });
