@@ -143,7 +143,7 @@ def build(selection):
         or call("cmake", "--build", selection.build_directory, "--target", *targets)
     ):
         return False
-    return AREAS["console"] not in selection.areas or not call("console/install", "checks")
+    return "console" not in packages or not call("console/install", "checks")
 
 
 def any_of(names):

@@ -60,7 +60,7 @@ AREAS = {area.name: area for area in [
     Area("monitoring", "alerts, dashboards and runbooks", "ci release", "services operations"),
     Area("proxies", "nginx, Traefik, Caddy and HAProxy in front of nodes, and under the agent", "release", "services clients proxies"),
     Area("clients", "public Apollo, Nacos, Spring and Consul clients", "release", "services clients", PROGRAMS),
-    Area("backends", "PostgreSQL 18, PgBouncer, Valkey and four object stores", "release", "services clients backends"),
+    Area("backends", "PostgreSQL 18, PgBouncer, Valkey and four object stores", "release", "services clients backends console"),
     Area("differential", "the same requests to real Consul and Spring servers", "release", "clients differential"),
     Area("frameworks", "Dubbo, Micronaut, flagd, OpenTofu and others as clients", "release", "clients frameworks"),
     Area("starter", "our Spring Boot starter in small fleets, beside each client", "release", "java"),
@@ -77,7 +77,7 @@ AREAS = {area.name: area for area in [
          PROGRAMS, root=True, workers=3),
     # It runs sixty servers, and judges them by the clock.
     Area("outages", "replays of outages that configs have caused", "release", workers=1),
-    Area("ldap", "logins with OpenLDAP and Samba", "release", "ldap", PROGRAMS, root=True,
+    Area("ldap", "logins with OpenLDAP and Samba", "release", "ldap console", PROGRAMS, root=True,
          wrapper="tests/ldap/isolated"),
     Area("kubernetes", "the images and the Helm chart on Kubernetes", "release stress", "services clients kubernetes", PROGRAMS,
          root=True, wrapper="tests/kubernetes/with_cluster"),
