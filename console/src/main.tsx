@@ -4,6 +4,7 @@ import { createRoot } from "react-dom/client";
 
 import { loadRevision } from "./api/liveUpdates";
 import { loadInitialSession } from "./api/session";
+import { watchUserActions } from "./api/userAction";
 import { App } from "./app/App";
 
 // Requested before anything is drawn: the first page depends on the session, and live updates on the revision.
@@ -16,4 +17,5 @@ const session = loadInitialSession().then(
   () => null,
 );
 
+watchUserActions();
 createRoot(document.getElementById("root") as HTMLElement).render(<App session={session} />);

@@ -82,6 +82,10 @@ test("a new user's password is shown once, and can be changed by its owner", asy
   await page.keyboard.press("Control+k");
   await page.getByRole("dialog").getByRole("combobox").fill("new user");
   await page.getByRole("option", { name: "New user" }).click();
+  await page.getByLabel("Username").fill("zhang/password");
+  await page.keyboard.press("Enter");
+  await page.getByText("must not contain “/”").waitFor();
+  await console.node.logIn("zhang", password);
   await page.getByLabel("Username").fill("wang");
   await page.keyboard.press("Enter");
   const created =
@@ -104,6 +108,15 @@ test("a new user's password is shown once, and can be changed by its owner", asy
   await assert.rejects(console.node.logIn("wang", created));
   await wangs.reload(); // still logged in
   await wangs.getByRole("button", { name: "Account: wang" }).waitFor();
+
+  await console.node.request("PUT", "users/wang", { disabled: true });
+  await wangs.getByRole("link", { name: "Changes" }).dispatchEvent("click"); // the dialog may be there already
+  const login = wangs.getByRole("dialog", { name: "Your session has ended" });
+  await login.getByRole("textbox", { name: "Password" }).fill("a sentence of my own");
+  await wangs.keyboard.press("Enter");
+  await login.getByRole("alert").getByText("your account may be disabled").waitFor();
+  await login.getByRole("button", { name: "Log in as another user" }).click();
+  await wangs.getByRole("heading", { name: "Log in to config-center" }).waitFor();
 });
 
 test("a second new password does not replace the first one", async () => {
@@ -112,7 +125,9 @@ test("a second new password does not replace the first one", async () => {
   for (const name of ["chen", "guo"]) {
     await page.getByRole("button", { name: `Actions for ${name}` }).click();
     await page.getByRole("menuitem", { name: "Reset password" }).click();
-    await page.getByText(`Password for ${name}`).waitFor();
+    await console.node.logIn(name, password); // it asks first
+    await page.getByRole("dialog").getByRole("button", { name: "Reset password" }).press("Enter");
+    await page.locator("[role=status]:focus", { hasText: `Password for ${name}` }).waitFor();
   }
   const ofChen = page.getByRole("status").filter({ hasText: "Password for chen" });
   await console.node.logIn("chen", (await ofChen.locator(".mono").textContent()) ?? "");

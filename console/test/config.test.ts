@@ -154,6 +154,31 @@ test("another person's draft is looked at before it is replaced", async () => {
   assert.equal(await node.request("GET", `drafts/${key}`), yaml.replace("8080", "9090").replace("10", "100"));
 });
 
+test("a publish that is cancelled without a network stays cancelled, and a notice ends with its release", async () => {
+  const key = "dev/shop/default/cancelled.yaml";
+  await node.publish(key, yaml);
+  const page = await console.open(pagePath(key));
+  await goToLine(page, "port: 8080");
+  await page.keyboard.type("1");
+  await publish(page);
+  await waitForIdle(page);
+  let isOffline = true;
+  await page.route(/\/v1\/(configs\/|outcome)/, (route) => (isOffline ? route.abort() : route.continue()));
+  await Promise.all([page.waitForEvent("requestfailed"), publishTo(page, "dev")]);
+  await page.getByRole("button", { name: "Close", exact: true }).first().click();
+  await page.getByText("It is not known yet whether your action took effect").waitFor();
+  isOffline = false;
+  await page.getByText("Your action did not take effect.").waitFor();
+  assert.equal(await live(key), yaml);
+
+  await publish(page);
+  await publishTo(page, "dev");
+  const notice = page.getByText("Release 2 is live in dev.");
+  await notice.waitFor();
+  await node.publish(key, yaml);
+  await notice.waitFor({ state: "detached" });
+});
+
 test("a publish waits for a node that is away, and for a new login", async () => {
   const key = "dev/shop/default/away.yaml";
   await node.publish(key, yaml);
@@ -164,7 +189,7 @@ test("a publish waits for a node that is away, and for a new login", async () =>
   await page.keyboard.type("1");
   await publish(page);
   await publishTo(page, "dev");
-  await page.getByText("The config will be published as soon as one does.").waitFor();
+  await page.getByText("The config will be published if one does").waitFor();
   await node.start();
   await page.getByText("Release 2 is live in dev.").waitFor();
   assert.equal(await live(key), yaml.replace("8080", "80801"));
@@ -174,7 +199,7 @@ test("a publish waits for a node that is away, and for a new login", async () =>
   await publish(page);
   await page.context().clearCookies();
   await page.locator("button[type=submit]", { hasText: "Publish to dev" }).dispatchEvent("click"); // the dialog may be there already
-  const login = page.getByRole("dialog", { name: "Your session has expired" });
+  const login = page.getByRole("dialog", { name: "Your session has ended" });
   await login.getByRole("textbox", { name: "Password" }).fill("a password of ben");
   await login.getByRole("button", { name: "Log in" }).click();
   await page.getByText("Release 3 is live in dev.").waitFor();

@@ -1,7 +1,9 @@
 // The Chinese sentences of errors, and the times in them, without a browser.
 import assert from "node:assert/strict";
+import { globSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 
+import { withoutCommands } from "../src/i18n/commandAdvice.ts";
 import { renderErrorMessage } from "../src/i18n/errorMessage.ts";
 import { localizeTimes } from "../src/i18n/time.ts";
 
@@ -38,4 +40,25 @@ test("an error of another release has no sentence", () => {
     { reason: "again", values: { advice: [unknown] } },
   ])
     assert.equal(renderErrorMessage(templates, error), undefined);
+});
+
+test("errors name a command only for what the console cannot do", () => {
+  assert.equal(
+    withoutCommands(
+      "it is gone; to go further back: config-center rollback dev/a/default/b.yaml 3. Ask config-center.",
+    ),
+    "it is gone; you can go further back. Ask config-center.",
+  );
+  const files = `${import.meta.dirname}/../../src/{server/service,store/{encryption,state},model,documents}/**/errors.toml`;
+  const sentences = globSync(files)
+    .filter((file) => !file.includes("/sqlite/"))
+    .flatMap((file) => readFileSync(file, "utf8").split("\n"));
+  // The reasons of other protocols, of access keys and of the command line's own requests never reach the console.
+  const elsewhere = /^(\w*other_protocol|access_key_undoes|login_code|encrypted_values_advice|reset_user_disabled)/;
+  const withCommand = sentences.filter(
+    (line) =>
+      !elsewhere.test(line) && /config-center (?!app mapping|cluster encryption)[a-z]/.test(withoutCommands(line)),
+  );
+  assert.ok(sentences.length > 1000);
+  assert.deepEqual(withCommand, []);
 });

@@ -138,3 +138,49 @@ test("the audit log has no gap after more than a page of new records", async () 
     return (await page.getByText("many-5.").count()) === 1;
   });
 });
+
+test("an open page follows roles and freezes, and claims no missing permission while it loads", async () => {
+  await node.addUser("mei", "a password of mei", { role: "viewer" });
+  const page = await console.open("/", { username: "mei", password: "a password of mei" });
+  await waitForIdle(page);
+  await node.request("POST", "users/mei/grants", { role: "admin" });
+  await page.getByRole("link", { name: "Nodes" }).waitFor();
+
+  // The node's response is replaced, because a real freeze would have to end at a time that suits any machine.
+  let isFrozen = true;
+  await page.route(/\/v1\/environments\?/, (route) => {
+    const freeze = isFrozen ? { frozen_until: new Date().toISOString(), frozen_reason: "the sale" } : {};
+    return route.fulfill({ json: { items: [{ name: "prod", ...freeze }] } });
+  });
+  const roles = Promise.withResolvers<void>();
+  await page.route("**/v1/roles", (route) => roles.promise.then(() => route.continue()));
+  await page.goto(`${console.url}/console/nodes`);
+  await page.getByRole("link", { name: "Changes" }).waitFor();
+  assert.equal(await page.getByRole("main").innerText(), "");
+  roles.resolve();
+  await page.getByRole("link", { name: "Changes" }).click();
+  await page.getByText("the sale").waitFor();
+  isFrozen = false;
+  await page.getByText("the sale").waitFor({ state: "detached" });
+});
+
+test("a double click makes one access key, and its second click hits nothing else", async () => {
+  const page = await console.open("/apps/shop?tab=connect");
+  await waitForIdle(page);
+  await page.getByRole("button", { name: "Create an access key" }).evaluate((button: HTMLElement) => {
+    button.click();
+    button.click();
+  });
+  const shown = page.getByRole("status").filter({ hasText: "export CONFIG_CENTER_TOKEN=" });
+  await shown.getByRole("button").last().dispatchEvent("click", { detail: 2 });
+  await waitForIdle(page);
+  assert.equal(await shown.count(), 1);
+  assert.equal((await node.request<{ items: object[] }>("GET", "keys")).items.length, 1);
+});
+
+test("what the node records without a commit appears on an open page", async () => {
+  await node.publish("prod/shop/default/secret.yaml", "a: 1\n", "secret=true");
+  const { page } = await openIdle("/audit?action=config.reveal");
+  await node.request("GET", "configs/prod/shop/default/secret.yaml");
+  await page.getByText("secret.yaml").first().waitFor();
+});

@@ -69,5 +69,5 @@ test("a logout that fails says so", async () => {
     route.request().method() === "DELETE" ? route.fulfill({ status: 503, json: failure }) : route.continue(),
   );
   await askToLogOut(page);
-  await page.getByText("there is no leader").waitFor();
+  await page.getByText("You are still logged in: there is no leader").waitFor();
 });

@@ -77,6 +77,8 @@ test("another node leads, one is lost, and removed", async () => {
   await instances.close();
 
   await page.getByRole("button", { name: "Actions for Node 3" }).click();
+  await page.getByRole("menuitem", { name: "Remove" }).waitFor();
+  assert.equal(await page.getByRole("menuitem", { name: "Make leader" }).count(), 0);
   await page.getByRole("menuitem", { name: "Remove" }).click();
   await page.getByText("Of the 2 remaining voters, 2 must be running").waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Remove" }).click();

@@ -93,7 +93,7 @@ test("when a login has expired, single sign-on leaves the page as it is", async 
   await field.waitFor(); // the page has been loaded with the login
   await context.clearCookies();
   await field.fill("port");
-  const dialog = page.getByRole("dialog", { name: "Your session has expired" });
+  const dialog = page.getByRole("dialog", { name: "Your session has ended" });
   const opened = context.waitForEvent("page");
   await dialog.getByRole("link", { name: "Continue with Company login" }).click();
   await logIn(await opened);

@@ -3,8 +3,17 @@ import { useQuery } from "@tanstack/react-query";
 
 import { api, unwrap, fetchAllPages, type Schemas } from "./client";
 import { dependsOnPermissions } from "./dependencies";
+import { isForbidden } from "./errors";
 import { createPermissionCheck, type PermissionCheck } from "./permissions";
-import { useUser } from "./session";
+import { session, updateSession, useUser, type Session } from "./session";
+
+// Keeps the user's roles current. Its data is read with useUser().
+export const sessionQuery = {
+  queryKey: ["session"],
+  queryFn: async () => updateSession((await unwrap(api.GET("/v1/session"))) as Session),
+  initialData: () => session.get() ?? undefined,
+  meta: dependsOnPermissions,
+};
 
 export const rolesQuery = {
   queryKey: ["roles"],
@@ -20,9 +29,23 @@ export const applicationsQuery = {
   meta: dependsOnPermissions,
 };
 
+// A freeze begins and ends without a commit. Only the node knows when a weekly one begins, or one of a team.
+function untilFreezesChange(environments: Schemas["Environment"][] = []) {
+  if (!environments.some(({ freezes, teams, frozen_until }) => freezes?.length || teams?.length || frozen_until))
+    return false;
+  const until = (time: string | undefined) => (time ? Date.parse(time) - Date.now() : Infinity);
+  const delays = environments.flatMap((environment) => [
+    ...(environment.freezes ?? []).map(({ from }) => until(from)).filter((delay) => delay > 0),
+    ...[environment, ...(environment.teams ?? [])].map(({ frozen_until }) => Math.max(0, until(frozen_until))),
+  ]);
+  return Math.min(15_000, ...delays) + 1000;
+}
+
 export const environmentsQuery = {
   queryKey: ["environments"],
   queryFn: () => fetchAllPages((cursor) => api.GET("/v1/environments", { params: { query: { limit: 1000, cursor } } })),
+  refetchInterval: ({ state }: { state: { data: Schemas["Environment"][] | undefined } }) =>
+    untilFreezesChange(state.data),
   meta: dependsOnPermissions,
 };
 
@@ -43,12 +66,12 @@ export function useCan(): PermissionCheck {
   return memoizedPermissionCheck(grants, roles, applications);
 }
 
-// Returns whether the data behind useCan() has loaded. Until then, it can deny what is permitted.
-export function usePermissionsLoaded(): boolean {
+// Returns a query that useCan() still waits for, if there is one. Pages need not ask: see app/PermissionGate.tsx.
+export function usePendingPermissions() {
   const needsTeams = useUser().grants.some((grant) => grant.team !== "");
-  const hasRoles = useQuery(rolesQuery).data !== undefined;
-  const hasApplications = useQuery({ ...applicationsQuery, enabled: needsTeams }).data !== undefined;
-  return hasRoles && (!needsTeams || hasApplications);
+  const roles = useQuery(rolesQuery);
+  const applications = useQuery({ ...applicationsQuery, enabled: needsTeams });
+  return [roles, ...(needsTeams ? [applications] : [])].find(({ data, error }) => !data && !isForbidden(error));
 }
 
 // Whether the permission holds everywhere, as for users and nodes.

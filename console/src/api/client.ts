@@ -4,33 +4,38 @@
 import createClient from "openapi-fetch";
 
 import { parseApiError } from "./errors";
+import { fillPath } from "./paths";
 import type { components, paths } from "./schema";
 import { userHeader } from "./session";
-import { fetchWithRetry } from "./transport";
+import { sendRead } from "./transport";
+import { withOrigin } from "./userAction";
+import { sendWrite } from "./writes";
 import { basePath } from "./basePath";
 
 export type Schemas = components["schemas"];
 
-// Returns 128 random bits in hex. crypto.randomUUID() is unavailable over plain HTTP.
-export const randomId = () =>
-  Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, "0")).join("");
+// These take a body, but change nothing.
+const readingPosts = /^\/v1\/(entries|check|changes\/audience|schemas\/propose|(encrypt|decrypt|merged)\/.*)$/;
 
-// A config's name may contain "/", which is not encoded in the path.
-export const encodePath = (value: string) => value.split("/").map(encodeURIComponent).join("/");
+async function send(request: Request): Promise<Response> {
+  const { pathname, searchParams } = new URL(request.url);
+  const isRead = request.method === "GET" || readingPosts.test(pathname.slice(basePath.length));
+  if (isRead || searchParams.get("dry_run") === "true") return sendRead(request);
+  const body = await request.clone().text();
+  const isPreview = request.headers.get("Content-Type") === "application/json" && body.includes('"dry_run":true');
+  return isPreview ? sendRead(request) : withOrigin((origin) => sendWrite(request, body, origin));
+}
 
 export const api = createClient<paths>({
   baseUrl: window.location.origin + basePath,
-  fetch: fetchWithRetry,
+  fetch: send,
   headers: { "X-Requested-With": "config-center-console" },
-  pathSerializer: (path, parameters) =>
-    path.replace(/\{(\w+)\}/g, (_, name: string) => encodePath(String(parameters[name]))),
+  pathSerializer: fillPath,
 });
 
 api.use({
   onRequest({ request }) {
     for (const [name, value] of Object.entries(userHeader())) request.headers.set(name, value);
-    if (request.method !== "GET" && !request.headers.has("Idempotency-Key"))
-      request.headers.set("Idempotency-Key", randomId());
     return request;
   },
   async onResponse({ response }) {

@@ -1,4 +1,5 @@
-import { loadErrorMessages, translateError } from "../i18n/errors";
+import { withoutCommands } from "../i18n/commandAdvice";
+import { formatConsoleError, loadErrorMessages, translateError } from "../i18n/errors";
 import { localizeTimes } from "../i18n/time";
 import type { components } from "./schema";
 
@@ -32,6 +33,16 @@ export class ContentError extends ApiError {
   }
 }
 
+// A request that the console did not send, or to which no node responded. Its message is localized.
+export class ConsoleError extends Error {
+  constructor(
+    readonly reason: Parameters<typeof formatConsoleError>[0],
+    name = "",
+  ) {
+    super(formatConsoleError(reason, name));
+  }
+}
+
 const proxySizeLimitMessage =
   "a proxy rejected the request as too large (413). Raise its limit to match server.max_body";
 
@@ -57,7 +68,7 @@ export async function parseApiError(response: Response): Promise<ApiError> {
 export function formatError(error: unknown): string {
   if (typeof error !== "object" || error === null || !("message" in error)) return localizeTimes(String(error));
   const translated = translateError("localized_message" in error ? error.localized_message : error);
-  return localizeTimes(translated ?? String(error.message));
+  return localizeTimes(withoutCommands(translated ?? String(error.message)));
 }
 
 // Returns the localized message of a validation problem, without the config name and the position.
@@ -70,12 +81,12 @@ export function formatProblem({
     localizedMessage && ["syntax_error", "content_refused"].includes(localizedMessage.reason)
       ? localizedMessage.values["problem"]
       : localizedMessage;
-  return translateError(short) ?? (reason || message);
+  return withoutCommands(translateError(short) ?? (reason || message));
 }
 
-// A node names the kind of each failure. These statuses without one come from a load balancer that reaches no node.
+// A TypeError is what a browser throws if the connection breaks during the body.
 export const isNodeAway = (error: unknown) =>
-  !(error instanceof ApiError) || (error.status >= 502 && error.code === "internal");
+  (error instanceof ConsoleError && error.reason === "no_response") || error instanceof TypeError;
 
 export const isConflict = (error: unknown): error is ApiError => error instanceof ApiError && error.status === 412;
 export const isNotFound = (error: unknown): error is ApiError => error instanceof ApiError && error.status === 404;

@@ -21,7 +21,7 @@ export async function loadRevision() {
 }
 
 // Calls `notify` with the node's revision now and whenever it grows. Returns what ends that.
-function watchRevision(notify: (commits: RevisionUpdate) => void): () => void {
+function watchRevision(notify: (commits: RevisionUpdate | null) => void): () => void {
   // Browsers of phones have no shared workers, and few tabs.
   if (!("SharedWorker" in window)) {
     const stop = new AbortController();
@@ -29,7 +29,7 @@ function watchRevision(notify: (commits: RevisionUpdate) => void): () => void {
     return () => stop.abort();
   }
   const { port } = new SharedWorker(new URL("./revisions.worker.ts", import.meta.url), { type: "module" });
-  port.onmessage = ({ data }) => notify(data as RevisionUpdate);
+  port.onmessage = ({ data }) => notify(data as RevisionUpdate | null);
   const leave = () => port.postMessage("bye");
   window.addEventListener("pagehide", leave);
   return () => {
@@ -119,6 +119,8 @@ export function useLiveUpdates() {
   useEffect(() => {
     const { refresh, stop } = createQueryRefresher(client);
     const unwatch = watchRevision((commits) => {
+      // The failure of this query makes an idle page say that it is no longer current.
+      if (!commits) return void client.refetchQueries({ queryKey: ["session"] }, { cancelRefetch: false });
       if (commits.revision === latestRevision) return;
       const changed = changesSince(latestRevision, commits);
       latestRevision = commits.revision;

@@ -2,7 +2,7 @@
 // the page, and is repeated only when the user asks for that.
 import { queryOptions, type QueryKey } from "@tanstack/react-query";
 
-import { ApiError } from "./errors";
+import { isNodeAway } from "./errors";
 
 export const progressiveQuery = <T>(
   queryKey: QueryKey,
@@ -14,6 +14,6 @@ export const progressiveQuery = <T>(
       run(signal, (partialResult) => signal.aborted || client.setQueryData(queryKey, partialResult)),
     gcTime: 0, // a part must not be taken for the whole later
     refetchOnWindowFocus: false,
-    retry: (_, error) => !(error instanceof ApiError),
+    retry: (_, error) => isNodeAway(error),
     meta: { live: false },
   });

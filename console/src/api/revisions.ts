@@ -11,19 +11,23 @@ export interface RevisionUpdate {
 
 const sleep = (milliseconds: number) => new Promise((resolve) => setTimeout(resolve, milliseconds));
 
-export async function pollRevisions(notify: (commits: RevisionUpdate) => void, signal?: AbortSignal) {
+// `notify` gets null after each request to which no node has responded.
+export async function pollRevisions(notify: (commits: RevisionUpdate | null) => void, signal?: AbortSignal) {
   let after: number | undefined;
   while (!signal?.aborted) {
+    let status: number | undefined;
     try {
       const response = await fetch(`${basePath}/v1/revisions${after === undefined ? "" : `?after=${after}&wait=45s`}`, {
         signal,
       });
+      status = response.status;
       if (!response.ok) throw new Error(response.statusText);
       const { revision, changed } = (await response.json()) as Omit<RevisionUpdate, "after">;
       if (revision !== after) notify({ after, revision, changed });
       after = revision;
     } catch {
-      await sleep(2000); // the node is away, or the login has ended: the pages say so
+      if (!signal?.aborted && (status === undefined || status >= 502)) notify(null);
+      await sleep(2000);
     }
   }
 }

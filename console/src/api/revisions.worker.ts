@@ -13,6 +13,6 @@ let latest: RevisionUpdate | undefined;
 };
 
 void pollRevisions((commits) => {
-  latest = commits;
+  latest = commits ?? latest;
   for (const tab of tabs) tab.postMessage(commits);
 });

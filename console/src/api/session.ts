@@ -1,6 +1,6 @@
 // The current login. The token is in a cookie that scripts cannot read.
 import { createStore, useStore } from "./store";
-import { parseApiError } from "./errors";
+import { ConsoleError, parseApiError } from "./errors";
 import type { components } from "./schema";
 import { loginRequiredAt } from "./transport";
 import { consoleBasePath, basePath } from "./basePath";
@@ -31,15 +31,23 @@ const send = (method: string, body?: object, headers?: Record<string, string>) =
     method,
     headers: { "X-Requested-With": "config-center-console", "Content-Type": "application/json", ...headers },
     body: body && JSON.stringify(body),
+    signal: AbortSignal.timeout(60_000),
+  }).catch(() => {
+    throw new ConsoleError("no_response");
   });
+
+// Takes over what a node says about the login, unless that is another user's.
+export function updateSession(current: Session) {
+  const known = session.get();
+  const isOwn = !known?.user || known.user.name === current.user?.name;
+  if (isOwn && JSON.stringify(known) !== JSON.stringify(current)) session.set(current);
+  return current;
+}
 
 async function request(...args: Parameters<typeof send>): Promise<Session> {
   const response = await send(...args);
   if (!response.ok) throw await parseApiError(response);
-  const current = (await response.json()) as Session;
-  const { user } = session.get() ?? {};
-  if (!user || user.name === current.user?.name) session.set(current);
-  return current;
+  return updateSession((await response.json()) as Session);
 }
 
 // The current login, which can be that of another user.

@@ -5,5 +5,6 @@ import { dependsOn } from "./dependencies";
 export const usersQuery = {
   queryKey: ["users"],
   queryFn: () => fetchAllPages((cursor) => api.GET("/v1/users", { params: { query: { limit: 1000, cursor } } })),
+  refetchInterval: 60_000, // a lockout begins and ends without a commit
   meta: dependsOn(["key", "subscription", "change"]), // their dependents
 };

@@ -1,10 +1,10 @@
 import { use, useMemo, Suspense } from "react";
 import { MantineProvider } from "@mantine/core";
 import { Notifications } from "@mantine/notifications";
-import { QueryClient, QueryClientProvider } from "@tanstack/react-query";
+import { QueryClientProvider } from "@tanstack/react-query";
 import { RouterProvider } from "@tanstack/react-router";
 
-import { ApiError, isNodeAway } from "../api/errors";
+import { createQueryClient } from "../api/queryClient";
 import { session, type Session } from "../api/session";
 import { useStore } from "../api/store";
 import { useMessages } from "../i18n";
@@ -15,24 +15,7 @@ import { router } from "./router";
 import { messages } from "./messages";
 import { createAppTheme } from "./theme";
 
-const maxUnavailableRetries = 8; // about 30 s, in which a cluster has a new leader
-
-// A node that is away comes back. What a node refuses it will refuse again, and if it stays unable to respond, the user
-// must see its reason.
-const shouldRetry = (failures: number, error: Error) =>
-  isNodeAway(error) || (error instanceof ApiError && error.status >= 502 && failures < maxUnavailableRetries);
-
-const queryClient = new QueryClient({
-  defaultOptions: {
-    queries: {
-      staleTime: 5000,
-      retry: shouldRetry,
-      retryDelay: (attempt) => Math.min(500 * 2 ** attempt, 5000),
-      networkMode: "always",
-    },
-    mutations: { retry: false, networkMode: "always" },
-  },
-});
+const queryClient = createQueryClient();
 
 // A shared address also works without a login: the page appears after the login.
 function Content({ initialSession }: { initialSession: Promise<Session | null> }) {

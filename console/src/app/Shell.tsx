@@ -1,7 +1,6 @@
 import { lazy, Suspense, useEffect, useState } from "react";
 import {
   ActionIcon,
-  Alert,
   AppShell,
   Badge,
   Box,
@@ -17,11 +16,11 @@ import {
 } from "@mantine/core";
 import { useDisclosure, useMediaQuery } from "@mantine/hooks";
 import { useMantineColorScheme } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
 import { Link, Outlet, useLocation } from "@tanstack/react-router";
 import {
   IconBook,
   IconCheck,
-  IconCloudOff,
   IconFileCode,
   IconLanguage,
   IconLogout,
@@ -33,16 +32,17 @@ import {
 } from "@tabler/icons-react";
 
 import { useWaitingChanges } from "../api/changes";
+import { sessionQuery } from "../api/authorization";
 import { useLiveUpdates } from "../api/liveUpdates";
 import { renewSession, session, useUser } from "../api/session";
 import { useStore } from "../api/store";
-import { offlineSince } from "../api/transport";
 import { useNavigation } from "../components/navigation";
-import { formatDateTime } from "../components/RelativeTime";
 import { getLanguage, languages, setLanguage, useMessages, type Language } from "../i18n";
 import { isAskingBeforeLogout, requestLogout } from "../pages/login/logout";
 import { ReloginDialog } from "../pages/login/ReloginDialog";
 import { openPalette, CommandPalette } from "../palette/CommandPalette";
+import { ConnectionBanner, useUnconfirmedWriteNotices } from "./Connection";
+import { PermissionGate } from "./PermissionGate";
 import classes from "./Shell.module.css";
 import { messages } from "./messages";
 import { consoleBasePath, basePath } from "../api/basePath";
@@ -145,17 +145,6 @@ function Preferences() {
   );
 }
 
-function OfflineBanner() {
-  const t = useMessages(messages);
-  const since = useStore(offlineSince);
-  if (!since) return null;
-  return (
-    <Alert color="yellow" icon={<IconCloudOff />} role="status" mb="md" py="xs">
-      {t("away", { time: formatDateTime(since) })}
-    </Alert>
-  );
-}
-
 // A login lasts as long as its user is active.
 function useSessionRenewal() {
   useEffect(() => {
@@ -183,7 +172,9 @@ export function Shell() {
   const isMobile = useMediaQuery("(max-width: 48em)");
   useEffect(close, [path, close]);
   useLiveUpdates();
+  useQuery(sessionQuery);
   useSessionRenewal();
+  useUnconfirmedWriteNotices();
   return (
     <AppShell
       header={{ height: "var(--bar)" }}
@@ -245,9 +236,11 @@ export function Shell() {
         ))}
       </AppShell.Navbar>
       <AppShell.Main id="content" tabIndex={-1}>
-        <OfflineBanner />
+        <ConnectionBanner />
         <Suspense fallback={<Loader m="xl" />}>
-          <Outlet />
+          <PermissionGate>
+            <Outlet />
+          </PermissionGate>
         </Suspense>
       </AppShell.Main>
       <CommandPalette />

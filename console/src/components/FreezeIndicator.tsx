@@ -1,8 +1,6 @@
 import { Group, Tooltip } from "@mantine/core";
-import { useQuery } from "@tanstack/react-query";
 import { IconSnowflake } from "@tabler/icons-react";
 
-import { environmentsQuery } from "../api/authorization";
 import { usePublishRules } from "../api/publishRules";
 import { useMessages } from "../i18n";
 import { messages } from "./messages";
@@ -12,12 +10,6 @@ import { formatDateTime } from "./RelativeTime";
 // have freezes of its own.
 export function FreezeIndicator({ environment, subject }: { environment: string; subject: string }) {
   const t = useMessages(messages);
-  // A freeze time begins and ends without a commit.
-  useQuery({
-    ...environmentsQuery,
-    refetchInterval: ({ state }) =>
-      state.data?.some((item) => item.name === environment && (item.freezes ?? item.teams)) && 30_000,
-  });
   const { frozenUntil, freezeReason } = usePublishRules()(environment, subject);
   if (!frozenUntil) return null;
   const values = { environment, time: formatDateTime(new Date(frozenUntil)), reason: freezeReason };

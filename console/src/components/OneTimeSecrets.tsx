@@ -40,6 +40,16 @@ export function useOneTimeSecrets() {
   return { secrets, show, onDismiss: dismiss };
 }
 
+// The action that creates a secret can be far down the page. A closing dialog returns the focus to that place, and
+// would scroll back to it, so this comes afterwards.
+function bringIntoView(alert: HTMLElement | null) {
+  const timer = setTimeout(() => {
+    if (!document.activeElement?.matches("input, textarea")) alert?.focus({ preventScroll: true });
+    alert?.scrollIntoView({ block: "center" });
+  }, 100);
+  return () => clearTimeout(timer);
+}
+
 export function OneTimeSecrets({ secrets, copyLabel, dismissLabel, leavePrompt, onDismiss }: Props) {
   useBlocker({
     shouldBlockFn: ({ current, next }) => leavesPage(current, next) && !window.confirm(leavePrompt),
@@ -47,7 +57,16 @@ export function OneTimeSecrets({ secrets, copyLabel, dismissLabel, leavePrompt, 
     disabled: secrets.length === 0,
   });
   return secrets.map((secret) => (
-    <Alert key={secret.id} color="teal" icon={<IconKey />} title={secret.title} role="status" mb="md">
+    <Alert
+      key={`${secret.id} ${secret.value}`}
+      ref={bringIntoView}
+      tabIndex={-1}
+      color="teal"
+      icon={<IconKey />}
+      title={secret.title}
+      role="status"
+      mb="md"
+    >
       <Group gap="xs" wrap="nowrap">
         <Text size="sm" className="mono" style={{ wordBreak: "break-all" }}>
           {secret.value}

@@ -1,7 +1,7 @@
 import { Anchor } from "@mantine/core";
 import { notifications } from "@mantine/notifications";
 
-import { formatError } from "../api/errors";
+import { ConsoleError, formatError } from "../api/errors";
 
 // Shows a success toast, optionally with an action such as Undo.
 export function notifySuccess(message: string, undo?: { label: string; onClick: () => void }) {
@@ -38,11 +38,16 @@ export function notifyWarning(message: string) {
   });
 }
 
+// Shows an error for a while, at the top, where dialogs have no buttons. The same error is shown once.
 export function notifyError(error: unknown) {
+  if (error instanceof ConsoleError && error.reason === "unconfirmed") return; // app/Connection.tsx follows it up
+  const message = formatError(error);
   notifications.show({
+    id: message,
+    position: "top-center",
     color: "failure",
     withBorder: true,
-    autoClose: false,
-    message: formatError(error),
+    autoClose: 12_000,
+    message,
   });
 }

@@ -5,7 +5,7 @@ import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { IconSearch } from "@tabler/icons-react";
 
-import { ApiError } from "../api/errors";
+import { isNodeAway } from "../api/errors";
 import { applicationsQuery, environmentsQuery } from "../api/authorization";
 import { searchConfigs, parseSearchQuery } from "../api/search";
 import { ErrorAlert } from "../components/ErrorAlert";
@@ -27,7 +27,7 @@ function useHits(query: string) {
     queryFn: async ({ signal }) => (await searchConfigs(parsedQuery, 100, signal)).hits,
     enabled: isKnown && debouncedQuery !== "",
     placeholderData: keepPreviousData,
-    retry: (_, error) => !(error instanceof ApiError),
+    retry: (_, error) => isNodeAway(error),
     meta: { live: false },
   });
   const isPending = query !== "" && (query !== debouncedQuery || !isKnown || isFetching);

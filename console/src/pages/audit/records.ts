@@ -47,6 +47,7 @@ export function useAuditRecords(filters: Filters, isLive: boolean) {
     queryKey: ["audit", "first page", filters],
     queryFn: ({ signal }) => fetchRecords({ ...filters, limit: 100 }, signal),
     enabled: isLive && pages.isSuccess && !filters.to,
+    refetchInterval: 15_000, // reveals, logins and refusals are recorded without a commit
     meta: dependsOnAnyCommit,
   });
   const added = latest?.items.filter((record) => record.id > (known[0]?.id ?? -1)) ?? [];

@@ -5,7 +5,7 @@ import { getRouteApi, Navigate } from "@tanstack/react-router";
 import { IconArrowsDiff, IconArrowUpRight, IconEqual, IconSearch } from "@tabler/icons-react";
 
 import { comparisonQuery, environmentComparisonQuery } from "../../api/comparison";
-import { environmentsQuery, rolesQuery, useCan, usePermissionsLoaded } from "../../api/authorization";
+import { environmentsQuery, rolesQuery, useCan } from "../../api/authorization";
 import { useRecentConfigs } from "../../api/recentConfigs";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { KeyChanges } from "../../components/KeyChanges";
@@ -183,10 +183,9 @@ function Comparison({ from, to }: { from: Scope; to: Scope }) {
 function Suggestion({ from, to }: { from: Scope | undefined; to: Scope | undefined }) {
   const t = useMessages(messages);
   const can = useCan();
-  const hasPermissions = usePermissionsLoaded();
   const { data: environments = [], isPending } = useQuery(environmentsQuery);
   const recent = useRecentConfigs()[0]?.app;
-  if (isPending || !hasPermissions) return <Loader m="xl" />;
+  if (isPending) return <Loader m="xl" />;
   const application = (from ?? to ?? { app: recent }).app;
   const readable = environments.filter(({ name }) => can("read", { environment: name, application }));
   const sides = suggestScopes(

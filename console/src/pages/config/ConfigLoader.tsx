@@ -4,7 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 import { isForbidden } from "../../api/errors";
 import { formatAddress, configScope, type ConfigAddress } from "../../api/address";
 import { useRevealed } from "../../api/revealed";
-import { useCan, usePermissionsLoaded } from "../../api/authorization";
+import { useCan } from "../../api/authorization";
 import { useUser } from "../../api/session";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { latestReleaseQuery } from "./queries";
@@ -19,18 +19,17 @@ import { Workspace } from "./Workspace";
 export function ConfigLoader({ address }: { address: ConfigAddress }) {
   const { name: user } = useUser();
   const can = useCan();
-  const permissionsLoaded = usePermissionsLoaded();
   const canReadDrafts = can("read_draft", configScope(address));
   const [isRevealed, reveal] = useRevealed(formatAddress(address));
   const canReveal = useCanReveal()(address);
-  const revealed = isRevealed || (permissionsLoaded && !canReveal);
+  const revealed = isRevealed || !canReveal;
 
   const latest = useQuery(latestReleaseQuery(address));
   const isSecret = latest.data?.secret === true && !latest.data.deleted;
   const opened = useQuery({
     queryKey: ["config", formatAddress(address), "opened"],
     queryFn: ({ client }) => loadInitialBuffer(client, address, user, canReadDrafts),
-    enabled: permissionsLoaded && latest.data !== undefined && (!isSecret || revealed),
+    enabled: latest.data !== undefined && (!isSecret || revealed),
     staleTime: Infinity,
     gcTime: 0,
     meta: { live: false },

@@ -167,7 +167,7 @@ export function Notices({
   );
   return (
     <>
-      {published && (
+      {published && (latest?.release ?? 0) <= published.releaseNumber && (
         <PublishedNotice address={address} outcome={published} panels={panels} onClose={onDismissPublished} />
       )}
       {[...active, ...stopped].map((change) => (

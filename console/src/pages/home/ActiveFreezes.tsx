@@ -9,8 +9,7 @@ import { messages } from "./messages";
 
 export function ActiveFreezes() {
   const t = useMessages(messages);
-  // They begin and end without a commit.
-  const environments = useQuery({ ...environmentsQuery, refetchInterval: 60_000 }).data ?? [];
+  const environments = useQuery(environmentsQuery).data ?? [];
   const freezes = environments.flatMap(({ name, frozen_until, frozen_reason, teams = [] }) => [
     { name, team: "", until: frozen_until, reason: frozen_reason },
     // The rules of a team include those of the environment.

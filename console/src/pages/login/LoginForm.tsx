@@ -1,7 +1,7 @@
 import { useState, type FormEvent } from "react";
 import { Alert, Button, Divider, PasswordInput, Stack, Text, TextInput } from "@mantine/core";
 
-import { formatError } from "../../api/errors";
+import { ApiError, formatError } from "../../api/errors";
 import { logIn, session } from "../../api/session";
 import { useStore } from "../../api/store";
 import { useMessages } from "../../i18n";
@@ -24,6 +24,7 @@ export function LoginForm({ user }: { user?: string }) {
   const loginMethods = useStore(session);
   const error = useSsoError();
   const [errorMessage, setErrorMessage] = useState<string | undefined>(error);
+  const [isRefused, setRefused] = useState(false);
   const [busy, setBusy] = useState(false);
   const [emergency, setEmergency] = useState(false);
   const onlySso = loginMethods?.sso && !loginMethods.password && !emergency;
@@ -37,6 +38,8 @@ export function LoginForm({ user }: { user?: string }) {
       await logIn(user ?? String(fields.get("username")), String(fields.get("password")));
     } catch (error) {
       setErrorMessage(formatError(error));
+      // A node does not tell a disabled account from a wrong password, which would confirm a stolen one.
+      setRefused(error instanceof ApiError && error.reason === "wrong_user_or_password");
       setBusy(false);
     }
   };
@@ -46,6 +49,7 @@ export function LoginForm({ user }: { user?: string }) {
   const problem = errorMessage && (
     <Alert color="failure" role="alert" py="xs">
       {errorMessage}
+      {isRefused && <div>{t("maybe_disabled")}</div>}
     </Alert>
   );
   return (

@@ -44,11 +44,9 @@ export function ReloginDialog() {
         {other === undefined ? t("again_help") : t("other_help", { name })}
       </Text>
       <LoginForm user={name} />
-      {other !== undefined && (
-        <Button variant="subtle" fullWidth mt="xs" onClick={() => window.location.reload()}>
-          {t("continue_as", { other })}
-        </Button>
-      )}
+      <Button variant="subtle" fullWidth mt="xs" onClick={() => window.location.reload()}>
+        {other === undefined ? t("switch_user") : t("continue_as", { other })}
+      </Button>
     </Modal>
   );
 }

@@ -9,8 +9,12 @@ export const messages = defineMessages("login", {
     with: "Continue with {{name}}",
     new_tab: "This opens a new tab. Log in there, then return to this tab.",
     or: "or",
-    again: "Your session has expired",
-    again_help: "Log in again to continue. Your edits are safe, and your last action will be completed.",
+    again: "Your session has ended",
+    again_help:
+      "It has expired, or an administrator has reset your password or disabled your account. If you log in again, your edits are safe, and your last action will be completed.",
+    maybe_disabled: "If both are right, your account may be disabled: ask an administrator.",
+    switch_user: "Log in as another user",
+    still_logged_in: "You are still logged in: {{reason}}",
     other: "{{other}} has logged in",
     other_help:
       "This page was opened by {{name}}. Log in as {{name}} to continue. Your edits are safe, and your last action will be completed.",
@@ -42,8 +46,12 @@ export const messages = defineMessages("login", {
     with: "使用 {{name}} 登录",
     new_tab: "将打开新标签页。登录后请返回此标签页。",
     or: "或",
-    again: "登录已过期",
-    again_help: "请重新登录。已输入的内容不会丢失，登录后会继续完成刚才的操作。",
+    again: "登录已失效",
+    again_help:
+      "登录已过期，或管理员重置了您的密码、停用了您的账号。重新登录后，已输入的内容不会丢失，刚才的操作会继续完成。",
+    maybe_disabled: "如果两者都正确，您的账号可能已被停用，请联系管理员。",
+    switch_user: "以其他用户登录",
+    still_logged_in: "您仍处于登录状态：{{reason}}",
     other: "{{other}} 已登录",
     other_help:
       "此页面由 {{name}} 打开。请以 {{name}} 的身份登录后继续：已输入的内容不会丢失，登录后会继续完成刚才的操作。",

@@ -51,7 +51,7 @@ function Actions({ status, member }: { status: NodeStatus; member: Member }) {
             </ActionIcon>
           </Menu.Target>
           <Menu.Dropdown>
-            {!member.is_leader && member.membership === "voter" && !isLagging(member) && (
+            {!member.is_leader && member.membership === "voter" && member.reachable && !isLagging(member) && (
               <Menu.Item leftSection={<IconCrown size={15} />} onClick={() => lead.mutate()}>
                 {t("lead")}
               </Menu.Item>

@@ -19,10 +19,10 @@ export function NewUserDialog({ onClose, onCreated }: Props) {
   const users = useQuery(usersQuery).data ?? [];
   const [name, setName] = useState("");
   const [displayName, setDisplayName] = useState("");
+  const [password] = useState(generatePassword); // the same in each attempt, so that a repetition is recognized
   const isTaken = users.some((user) => user.name === name.trim());
   const create = useMutation({
     mutationFn: async () => {
-      const password = generatePassword();
       const body = { password, display_name: displayName.trim() || undefined };
       const user = await unwrap(api.PUT("/v1/users/{name}", { params: { path: { name: name.trim() } }, body }));
       return { name: user.name, password };

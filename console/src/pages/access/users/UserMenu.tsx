@@ -27,7 +27,13 @@ export function UserMenu({ user, showPassword }: Props) {
   const notifyDependents = useNotifyDependents();
   const navigate = useNavigate();
   const client = useQueryClient();
-  const [isConfirmingDelete, setConfirmingDelete] = useState(false);
+  const [isConfirming, setConfirming] = useState(false);
+  // Set while the question is about a reset. Each attempt has the same one, so the one that is shown is valid.
+  const [newPassword, setNewPassword] = useState<string>();
+  const ask = (password?: string) => {
+    setNewPassword(password);
+    setConfirming(true);
+  };
   const canManage = useCanEverywhere()("manage_users");
   const canReadAudit = useCan()("read_audit");
   const isSelf = useUser().name === user.name;
@@ -48,11 +54,15 @@ export function UserMenu({ user, showPassword }: Props) {
     await client.invalidateQueries(usersQuery);
     notifySuccess(t("is_unlocked", { user: name }));
   };
-  const resetPassword = async () => {
-    const password = generatePassword();
-    await unwrap(api.PUT("/v1/users/{name}/password", { params, body: { password } }));
-    showPassword(name, password);
-  };
+  const reset = useMutation({
+    mutationFn: (password: string) => unwrap(api.PUT("/v1/users/{name}/password", { params, body: { password } })),
+    onSuccess: (_, password) => {
+      setConfirming(false);
+      showPassword(name, password);
+    },
+    onError: notifyError,
+    gcTime: 0,
+  });
   const remove = useMutation({
     mutationFn: () => unwrap(api.DELETE("/v1/users/{name}", { params })),
     onSuccess: (deleted) => {
@@ -64,12 +74,12 @@ export function UserMenu({ user, showPassword }: Props) {
 
   return (
     <ConfirmPopover
-      opened={isConfirmingDelete}
-      onClose={() => setConfirmingDelete(false)}
-      message={t("delete_question", { user: name })}
-      confirmLabel={t("delete")}
-      onConfirm={() => remove.mutate()}
-      isLoading={remove.isPending}
+      opened={isConfirming}
+      onClose={() => setConfirming(false)}
+      message={t(newPassword ? "password_question" : "delete_question", { user: name })}
+      confirmLabel={t(newPassword ? "password" : "delete")}
+      onConfirm={() => (newPassword ? reset.mutate(newPassword) : remove.mutate())}
+      isLoading={remove.isPending || reset.isPending}
     >
       <Box display="inline-block">
         <Menu position="bottom-end">
@@ -94,10 +104,7 @@ export function UserMenu({ user, showPassword }: Props) {
             )}
             {canManage && !isSelf && (
               <>
-                <Menu.Item
-                  leftSection={<IconPassword size={15} />}
-                  onClick={() => void resetPassword().catch(notifyError)}
-                >
+                <Menu.Item leftSection={<IconPassword size={15} />} onClick={() => ask(generatePassword())}>
                   {t("password")}
                 </Menu.Item>
                 <Menu.Item
@@ -106,7 +113,7 @@ export function UserMenu({ user, showPassword }: Props) {
                 >
                   {t(user.disabled ? "enable" : "disable")}
                 </Menu.Item>
-                <Menu.Item leftSection={<IconTrash size={15} />} onClick={() => setConfirmingDelete(true)}>
+                <Menu.Item leftSection={<IconTrash size={15} />} onClick={() => ask()}>
                   {t("delete")}
                 </Menu.Item>
               </>

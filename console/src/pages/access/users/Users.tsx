@@ -146,7 +146,7 @@ export function Users() {
     show({ id: name, title: t("password_of", { user: name }), value: password });
   const columns = useColumns(showPassword);
 
-  if (users.error) return <ErrorAlert error={users.error} onRetry={() => void users.refetch()} />;
+  if (users.error && !users.data) return <ErrorAlert error={users.error} onRetry={() => void users.refetch()} />;
   if (!users.data) return <Skeleton h={320} />;
   const words = q.toLowerCase().split(/\s+/);
   const rows = users.data.filter((user) => {

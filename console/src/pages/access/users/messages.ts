@@ -55,6 +55,7 @@ export const messages = defineMessages("access.users", {
 
     // what is done to one
     password: "Reset password",
+    password_question: "{{user}} will be logged out everywhere, and needs the new password that you will see next.",
     unlock: "Unlock",
     is_unlocked: "{{user}} can log in again",
     disable: "Disable",
@@ -131,6 +132,7 @@ export const messages = defineMessages("access.users", {
     you: "您",
 
     password: "重置密码",
+    password_question: "{{user}} 将在所有设备上退出登录，之后须使用接下来显示的新密码。",
     unlock: "解锁",
     is_unlocked: "{{user}} 可以重新登录了",
     disable: "停用",

@@ -12,10 +12,11 @@ import { DataTable, type Column } from "../../../components/DataTable";
 import { useNotifyDependents } from "../../../components/dependents";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
 import { ErrorAlert } from "../../../components/ErrorAlert";
-import { notifyError } from "../../../components/notify";
+import { notifyError, notifySuccess } from "../../../components/notify";
 import { toCsv, saveFile } from "../../../components/saveFile";
 import { useMessages } from "../../../i18n";
-import { useFormatGrant } from "../../access/users/grants";
+import { addGrant, useFormatGrant } from "../../access/users/grants";
+import { messages as userMessages } from "../../access/users/messages";
 import { AnonymousReadForm } from "./AnonymousReadForm";
 import { GrantForm } from "./GrantForm";
 import { messages } from "./messages";
@@ -26,10 +27,17 @@ type Reason = Schemas["AccessReason"];
 function RevokeButton({ name, grant }: { name: string; grant: Schemas["Grant"] }) {
   const t = useMessages(messages);
   const formatGrant = useFormatGrant();
+  const tUsers = useMessages(userMessages);
   const notifyDependents = useNotifyDependents();
   const remove = useMutation({
     mutationFn: () => unwrap(api.DELETE("/v1/users/{name}/grants", { params: { path: { name } }, body: grant })),
-    onSuccess: (changed) => notifyDependents(name, changed?.dependents),
+    onSuccess: (changed) => {
+      notifyDependents(name, changed?.dependents);
+      notifySuccess(tUsers("revoked", { user: name, grant: formatGrant(grant) }), {
+        label: tUsers("undo"),
+        onClick: () => void addGrant(name, grant).catch(notifyError),
+      });
+    },
     onError: notifyError,
   });
   return (

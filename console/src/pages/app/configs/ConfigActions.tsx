@@ -15,7 +15,7 @@ import {
 } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { encodePath } from "../../../api/client";
+import { encodePath } from "../../../api/paths";
 import { useCan } from "../../../api/authorization";
 import { MenuLink } from "../../../components/links";
 import { useMessages } from "../../../i18n";

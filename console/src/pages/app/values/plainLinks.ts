@@ -3,7 +3,7 @@
 import type { MouseEvent } from "react";
 import { useRouter } from "@tanstack/react-router";
 
-import { encodePath } from "../../../api/client";
+import { encodePath } from "../../../api/paths";
 import { formatAddress, type ConfigAddress } from "../../../api/address";
 import { consoleBasePath } from "../../../api/basePath";
 

@@ -121,7 +121,7 @@ function RemoveButton({ target, freeze }: { target: RuleTarget; freeze: Freeze }
   const [isConfirming, setConfirming] = useState(false);
   const remove = useMutation({
     mutationFn: () => updateRules(target, { remove_freezes: [freeze] }),
-    onMutate: () => setConfirming(false),
+    onSettled: () => setConfirming(false),
     onError: notifyError,
   });
   const hasEnded = () => freeze.until !== undefined && Date.parse(freeze.until) < Date.now();
@@ -132,6 +132,7 @@ function RemoveButton({ target, freeze }: { target: RuleTarget; freeze: Freeze }
       message={t("freeze_question", { name })}
       confirmLabel={t("freeze_action")}
       onConfirm={() => remove.mutate()}
+      isLoading={remove.isPending}
     >
       <ActionIcon
         aria-label={t("remove_freeze", { time: describe(freeze) })}

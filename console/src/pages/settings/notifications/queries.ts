@@ -1,5 +1,5 @@
 import { api, unwrap, fetchAllPages, type Schemas } from "../../../api/client";
-import { dependsOn, dependsOnAnyCommit } from "../../../api/dependencies";
+import { dependsOn } from "../../../api/dependencies";
 
 export type Subscription = Schemas["Subscription"];
 export type Delivery = Schemas["Delivery"];
@@ -42,7 +42,8 @@ export const subscriptionsQuery = {
     fetchAllPages((cursor) =>
       api.GET("/v1/notifications/subscriptions", { params: { query: { limit: 1000, cursor } } }),
     ),
-  meta: dependsOnAnyCommit, // a message about any change can fail
+  refetchInterval: 5000, // messages are sent, and fail, without a commit
+  meta: dependsOn(["subscription"]),
 };
 
 const pathParams = (subscription: string) => ({ params: { path: { subscription } } });
