@@ -88,6 +88,21 @@ def test_bad_content_is_stopped_right_after_a_restart_of_all_nodes(make_shop):
     shop.fleet.wait_all_have("old")
 
 
+def test_steps_stop_a_bad_content_and_publish_a_harmless_one_while_a_node_is_missing(make_shop):
+    shop = make_shop(0, [LongPoll])
+    leader = shop.cluster.wait_leader()
+    missing = next(number for number in shop.cluster.nodes if number != leader)
+    shop.cluster[missing].kill()
+    shop.fleet.on_bad = Crash(after=(0.3, 0.3))
+    shop.fleet.start(12)
+    SteppedRollout(shop.admin, ADDRESS, "bad", "1h").expect("stopped", shop.fleet)
+    assert len(shop.fleet.recipients("bad")) <= 3
+    shop.fleet.wait_all_have("old")
+    steps = SteppedRollout(shop.admin, ADDRESS, "new", "1s").expect("published", shop.fleet)
+    shop.fleet.wait_all_have("new")
+    assert steps.last_status["instances"]["incomplete"], "nobody knows the instances of the missing node"
+
+
 def test_harmless_content_is_published_through_restarts_and_a_deployment(make_shop):
     shop = make_shop(24)
     steps = SteppedRollout(shop.admin, ADDRESS, "new", "5s")

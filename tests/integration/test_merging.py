@@ -210,6 +210,43 @@ def test_approval_outlasts_a_publish_of_other_keys_but_not_of_its_own(admin, li,
     assert has_reason(changes.publish(li, contested, expect=412), "edit_conflict")
 
 
+def actions(change):
+    return [action["action"] for action in change["actions"] if "refusal" not in action]
+
+
+def test_scheduled_change_shows_what_goes_out_and_can_always_be_canceled(admin, li, address):
+    harmless, contested = (changes.open_change(li, address, content) for content in (OURS, CONTESTED))
+    for change in (harmless, contested):
+        li.post(changes.change_path(change, "publish"), {"publish_at": "2099-01-01T00:00:00Z"}, expect=202)
+    admin.publish(address, THEIRS)
+
+    shown = changes.read(li, harmless)
+    assert actions(shown)[0] == "pause" and "obstacle" not in shown
+    assert (shown["edits"][0]["base_content"], shown["edits"][0]["content"]) == (THEIRS, MERGED)
+    shown = changes.read(li, contested)
+    assert "pause" in actions(shown) and shown["obstacle"]["reason"] == "edit_conflict"
+    assert "publish_at" not in changes.pause(li, contested).json()
+
+
+def test_change_that_cannot_be_merged_waits_for_its_author_and_not_for_reviewers(admin, li, app, address):
+    admin.put(f"/v1/environments/{app}", {"approvals": 1}, expect=200)
+    harmless, contested = (changes.open_change(li, address, content)["number"] for content in (OURS, CONTESTED))
+    admin.publish(address, THEIRS, headers=EMERGENCY)
+    for user, expected in ((admin, harmless), (li, contested)):
+        waiting = user.items(changes.CHANGES, application=app, waiting="true")
+        assert [change["number"] for change in waiting] == [expected]
+
+
+def test_change_beside_a_gray_release_reaches_its_instances_too(admin, address, canary):
+    changes.start_gray(admin, address, THEIRS, labels=["canary"])
+    change = changes.open_change(admin, address, OURS)
+    assert "overlays" not in changes.read(admin, change)["edits"][0]["summary"]
+    changes.publish(admin, change)
+    assert canary().text == MERGED
+    [instance] = admin.items("/v1/instances", address=address)
+    assert instance["labels"] == "canary"
+
+
 def test_retry_changes_only_what_the_stopped_change_did(admin, li, address):
     gray = changes.start_gray(li, address, OURS, labels=["canary"])
     changes.stop(li, gray)
@@ -325,7 +362,9 @@ class TestGrayRelease:
         nacos = Client(node, validate=False)
         config = {"dataId": "application.yaml", "group": app, "tenant": app, "accessToken": admin.token}
         nacos.post("/nacos/v1/cs/configs", query=config | {"content": OURS, "betaIps": "10.0.0.7"}, expect=200)
+        [proposed] = changes.read(admin, changes.open_change(admin, address, THEIRS))["edits"]
         [beta] = admin.publish(address, THEIRS)["overlays"]
+        assert proposed["summary"]["overlays"] == [beta], "a change says so before it is published"
         assert admin.read(address, change=beta).text == OURS
 
 

@@ -68,6 +68,46 @@ def test_a_change_waits_for_its_reviewers_then_for_all_and_after_a_send_back_for
     assert events == ["open", "reviewers", "approve", "send_back", "update"]
 
 
+def test_a_change_says_what_holds_it_up_and_what_each_user_may_do(admin, make_user, protected_config):
+    author, auditor = make_user("developer"), make_user("auditor")
+    change = open_change(author, protected_config)
+    shown = read(author, change)
+    assert shown["obstacle"]["reason"] == "approvals_missing" and shown["can_comment"] and shown["can_propose"]
+    refusals = {action["action"]: action.get("refusal", {}).get("reason") for action in shown["actions"]}
+    assert refusals["approve"] == "change_action_needs_reviewer", "no role would help"
+    assert not {"can_comment", "can_propose"} & read(auditor, change).keys()
+    review(admin, change)
+    assert "obstacle" not in read(author, change)
+    publish(admin, change)
+    shown = read(author, change)
+    assert shown["can_propose"] and "can_comment" not in shown
+
+
+def test_a_rollback_is_linked_both_ways_and_undoing_it_says_so(admin, app):
+    key = f"dev/{app}/default/a.yaml"
+    for content in (b"a: 1\n", b"a: 2\n", b"a: 666\n"):
+        admin.publish(key, content)
+
+    def latest():
+        return admin.items(CHANGES, config=key)[0]
+
+    def preview(**target):
+        return admin.get("/v1/rollback", query=target, expect=200).json().get("undone_rollbacks")
+
+    bad = latest()["number"]
+    assert preview(change=bad) is None
+    admin.post("/v1/rollback", query={"change": bad}, expect=200)
+    rollback = latest()
+    assert rollback["rolls_back"] == read(admin, rollback)["rolls_back"] == [bad]
+    assert read(admin, bad)["rolled_back_by"] == rollback["number"] and "restored_by" not in read(admin, bad)
+    for target in ({"change": rollback["number"]}, {"revision": rollback["published_revision"]}):
+        assert preview(**target) == [rollback["number"]]
+    assert preview(scope=key, release=3) == [rollback["number"]]
+    assert preview(scope=key, release=1) is None, "going further back restores nothing that was rolled back"
+    admin.post("/v1/rollback", query={"change": rollback["number"]}, expect=200)
+    assert read(admin, bad)["restored_by"] == latest()["number"]
+
+
 def test_summary_groups_the_keys_of_all_configs_also_after_the_publish(admin, make_user, protected_config, app):
     keys = [f"{ENVIRONMENT}/{app}/default/{number}.yaml" for number in range(4)]
     for key in keys:

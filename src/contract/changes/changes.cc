@@ -353,11 +353,19 @@ RecordDescriptor describe(TypeTag<ChangeResponse> tag) {
       member<&T::instances>("instances", "While it is in progress, or is the latest change of its configs"),
       member<&T::evidence>("evidence"), member<&T::stop>("stop"),
       member<&T::rolled_back_by>("rolled_back_by", "The rollback that undid its releases").omit_empty(),
+      member<&T::restored_by>("restored_by", "A later rollback has published its content again, which is still live")
+          .omit_empty(),
+      member<&T::rolls_back>("rolls_back", "For a rollback, the first 20 changes that it has undone").omit_empty(),
       member<&T::edit_count>("edit_count", "Includes edits that a list omits, but not hidden ones"),
       member<&T::hidden_edit_count>("hidden_edit_count", "Edits of shared configs that the caller may not read")
           .omit_empty(),
       member<&T::edits>("edits", "A list has the first five"),
       member<&T::actions>("actions", "The actions that make sense in its state, the most prominent first").omit_empty(),
+      member<&T::obstacle>("obstacle", "Why nobody can publish it now, or resume it, whatever their permissions"),
+      member<&T::can_comment>("can_comment", "The caller may comment on it").omit_empty(),
+      member<&T::can_propose>("can_propose",
+                              "The caller may open a change of its configs: a retry, new content, or a rollback")
+          .omit_empty(),
       member<&T::events>("events", "Oldest first. Not in lists").omit_empty(),
       member<&T::summary>("summary", "Not in lists"),
       member<&T::possible_approvers>("possible_approvers",
@@ -540,7 +548,8 @@ RecordDescriptor describe(TypeTag<PreviewedInstance> tag) {
   using T = PreviewedInstance;
   return make_descriptor(tag, {.name = "PreviewedInstance"},
                          member<&T::name>("name", "For `members`: the name of the instance, otherwise its address"),
-                         member<&T::ip>("ip"), member<&T::matches>("matches", "Whether 100 % would include it"),
+                         member<&T::ip>("ip"), member<&T::labels>("labels", "As in Instance").omit_empty(),
+                         member<&T::matches>("matches", "Whether 100 % would include it"),
                          member<&T::selected>("selected", "Whether it would get the change"));
 }
 

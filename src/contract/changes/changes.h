@@ -116,12 +116,17 @@ struct ChangeResponse {
   std::optional<Evidence> evidence{};  // Lists omit Evidence::requests.
   std::optional<Stop> stop{};
   ChangeNumber rolled_back_by = 0;
+  ChangeNumber restored_by = 0;            // A later rollback has published its content again, which is still live.
+  std::vector<ChangeNumber> rolls_back{};  // The first changes that have it as their `rolled_back_by`.
 
   std::uint64_t edit_count = 0;         // Includes edits that a list omits, but not hidden ones.
   std::uint64_t hidden_edit_count = 0;  // Edits of shared configs that the caller may not read.
   std::vector<EditResponse> edits{};    // A list has five, or all while it is active, and summarizes five.
   // The actions that make sense in its state, except `advance`. The first is the one to offer most prominently.
   std::vector<ActionResponse> actions{};
+  std::optional<Error> obstacle{};  // Why nobody can publish an open change, or resume a paused one.
+  bool can_comment = false;
+  bool can_propose = false;  // The caller may open a change of its configs: a retry, new content, or a rollback.
 
   // Only in the response for one change.
   std::vector<ChangeEvent> events{};
@@ -245,6 +250,7 @@ RecordDescriptor describe(TypeTag<PreviewAudienceRequest>);
 
 struct PreviewedInstance {
   std::string name, ip;
+  std::string labels{};                    // As in Instance.
   bool matches = false, selected = false;  // `matches` ignores the percentage.
 };
 RecordDescriptor describe(TypeTag<PreviewedInstance>);

@@ -101,6 +101,8 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
                               "The application of the instance: that of its access key, or the one that it names; "
                               "absent: not known")
           .omit_empty(),
+      member<&T::labels>("labels", "The labels that it sends, separated by commas; a long list ends with an ellipsis")
+          .omit_empty(),
       member<&T::release_number>(
           "release",
           "The release that the instance runs; 0: not known. In the state refused, it is an earlier one "

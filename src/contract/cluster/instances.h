@@ -47,6 +47,7 @@ RecordDescriptor describe(TypeTag<InstanceConfig>);
 struct Instance {
   std::string address, ip, user_agent, name, protocol;
   std::string application{};
+  std::string labels{};  // InstanceIdentity::label_text
   // The release that the instance runs. In the state "refused", this is older than the last one it received; see
   // `refusal`.
   ReleaseNumber release_number = 0;

@@ -45,6 +45,8 @@ RecordDescriptor describe(TypeTag<RollbackPreview> tag) {
       member<&T::rejection>("refusal", "The error that the rollback would get now"),
       member<&T::is_quick>("quick", "The team's rule quick_rollback lets it pass approvals or a freeze time")
           .omit_empty(),
+      member<&T::undone_rollbacks>("undone_rollbacks", "It restores values that these changes have rolled back")
+          .omit_empty(),
       member<&T::stops>("stops", "The changes in progress that it stops").omit_empty(),
       member<&T::unreverted_change_warnings>("not_undone", "What stays different for instances, and what to do")
           .omit_empty(),

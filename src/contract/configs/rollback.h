@@ -45,6 +45,7 @@ struct RollbackPreview {
   std::vector<UndoneChange> stops{};
   std::vector<Error> unreverted_change_warnings{}, reverted_password_warnings{}, kept_password_notes{};
   bool is_quick = false;
+  std::vector<ChangeNumber> undone_rollbacks{};  // What these have taken back would be live again.
 };
 RecordDescriptor describe(TypeTag<RollbackPreview>);
 

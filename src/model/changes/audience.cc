@@ -120,6 +120,14 @@ Selector canonical_selector(const Audience& audience) {
 
 }  // namespace
 
+void InstanceIdentity::add_label(std::string_view label) {
+  constexpr std::size_t kMaxTextBytes = 200;  // A node keeps the text for each config that the instance reads.
+  labels.push_back(hash64(label));
+  if (label_text.ends_with("…")) return;
+  if (!label_text.empty()) label_text += ',';
+  label_text += label_text.size() + label.size() <= kMaxTextBytes ? label : std::string_view("…");
+}
+
 InstanceIdentity make_instance_identity(std::string_view name, std::string_view labels, std::string_view ip) {
   InstanceIdentity identity{.visibility = InstanceIdentity::Visibility::matching};
   // Clients of Apollo and Nacos send their address, others use it as their name: both are the same instance.
@@ -137,7 +145,7 @@ InstanceIdentity make_instance_identity(std::string_view name, std::string_view 
       const std::string_view application = label.substr(kApplicationLabelPrefix.size());
       if (validate_name(application, "application")) identity.application = application;
     } else if (!label.empty() && identity.labels.size() < kMaxInstanceLabels) {
-      identity.labels.push_back(hash64(label));
+      identity.add_label(label);
     }
   }
   return identity;

@@ -34,7 +34,10 @@ struct InstanceIdentity {
   IpAddress ip{};
   std::vector<std::uint64_t> labels{};  // hash64() of each label, except that of its application
   std::string application{};            // The application that it belongs to, or empty if that is unknown.
+  std::string label_text{};             // The first `labels`, separated by commas. Untrusted, and only for display.
   bool operator==(const InstanceIdentity&) const = default;
+
+  void add_label(std::string_view label);
 };
 // Followed by the name of an application, this is a label of all its instances.
 inline constexpr std::string_view kApplicationLabelPrefix = "application=";

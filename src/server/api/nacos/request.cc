@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "server/api/authentication.h"
 #include "server/service/watch.h"
@@ -159,7 +158,7 @@ InstanceIdentity identify_http_instance(const http::Request& request, const iden
   InstanceIdentity instance =
       identify_client_instance(request, caller, normalize_app_name(request.header("Client-AppName")));
   if (const std::string_view tag = request.header("Vipserver-Tag"); !tag.empty())
-    instance.labels.push_back(hash64(fmt::format("Vipserver-Tag={}", tag)));
+    instance.add_label(fmt::format("Vipserver-Tag={}", tag));
   return instance;
 }
 

@@ -13,6 +13,7 @@
 #include "documents/diff/diff.h"
 #include "documents/diff/diff_budget.h"
 #include "documents/diff/key_summary.h"
+#include "model/changes/gray_release.h"
 #include "model/team.h"
 #include "server/service/authorization.h"
 #include "server/service/changes/change_access.h"
@@ -156,6 +157,10 @@ Result<> check_action_permitted(const identity::Caller& caller, const ReadableCh
   };
   const bool is_for_any = action == ChangeAction::approve || action == ChangeAction::send_back ||
                           action == ChangeAction::pause || action == ChangeAction::stop;
+  // No role would help with this.
+  if (action == ChangeAction::approve &&
+      (caller.kind != identity::Caller::Kind::user || std::ranges::count(change.authors, caller.name) != 0))
+    return fail(errors::ChangeActionNeedsReviewer{});
   if (action == ChangeAction::update) {
     if (!is_permitted_for_all(Permission::edit_draft)) return fail(errors::ChangeActionNeedsDeveloper{});
   } else if (action == ChangeAction::close && caller.matches_actor(change.author)) {
@@ -164,9 +169,6 @@ Result<> check_action_permitted(const identity::Caller& caller, const ReadableCh
                         : !is_permitted_for_all(Permission::publish)) {
     return fail(errors::ChangeActionNeedsPublisher{});
   }
-  if (action == ChangeAction::approve &&
-      (caller.kind != identity::Caller::Kind::user || std::ranges::count(change.authors, caller.name) != 0))
-    return fail(errors::ChangeActionNeedsReviewer{});
   return {};
 }
 
@@ -214,6 +216,7 @@ ChangeResponse describe_change(const identity::Caller& caller, const ReadableCha
                           .tried_members = change.tried_members,
                           .evidence = change.evidence,
                           .rolled_back_by = change.rolled_back_by,
+                          .rolls_back = change.rolls_back,
                           .edit_count = change.edits.size(),
                           .hidden_edit_count = change.hidden_edit_count};
   if (!change.problem.empty()) {
@@ -234,8 +237,12 @@ ChangeResponse describe_change(const identity::Caller& caller, const ReadableCha
   }
   if (change.step_due_at != Timestamp{} && is_in_progress(change.state)) response.step_due_at = change.step_due_at;
   if (change.is_baking()) response.baking_until = change.step_due_at;
-  for (const NextAction& next : change.next_actions)
+  for (const NextAction& next : change.next_actions) {
     response.actions.push_back(describe_action(caller, change, next));
+    const ChangeAction forward = change.state == ChangeState::open ? ChangeAction::publish : ChangeAction::resume;
+    if (next.action == forward && !next.result && change.shows_problems) response.obstacle = next.result.error();
+  }
+  response.can_comment = !has_ended(change.state) && has_permission_for_any(caller, Permission::read_draft, change);
   // The most prominent action is one that takes the change forward, and that this caller can take.
   const bool has_approved = std::ranges::any_of(
       change.edits, [&](const Edit& edit) { return std::ranges::count(edit.approvals, caller.name) != 0; });
@@ -306,6 +313,34 @@ EditResponse describe_edit(const ServiceContext& services, const RequestContext&
   return response;
 }
 
+// Adds what follows from the edits of `response`, and from the releases that their configs have now.
+void add_edit_facts(const ServiceContext& services, const identity::Caller& caller, const ReadableChange& change,
+                    ChangeResponse& response) {
+  response.can_propose = check_action_permitted(caller, change, ChangeAction::update).has_value() &&
+                         std::ranges::none_of(response.edits, &EditResponse::masked);
+  if (change.rolled_back_by == 0) return;
+  for (const Edit& edit : change.edits) {
+    const ReleasePtr live = find_release_or_tombstone(services, edit.address);
+    if (live->rolled_back_from && live->change_number > change.rolled_back_by && live->deleted == edit.remove &&
+        (edit.remove || *live->rolled_back_from == edit.release_number))
+      response.restored_by = live->change_number;
+  }
+}
+
+// Names the gray releases whose instances would not get the edits of a change that has not ended. Blocks.
+Result<> add_overlays(const state::Queries& queries, ChangeResponse& response) {
+  if (has_ended(response.state)) return {};
+  TRY(const auto others, queries.list_active_changes(response.environment, response.application));
+  for (const Change& other : others) {
+    if (!is_in_progress(other.state) || other.name == response.name) continue;
+    for (EditResponse& edit : response.edits) {
+      const Edit* const theirs = edit.remove ? nullptr : other.find_edit(edit.address);
+      if (theirs != nullptr && keeps_own_content(other, *theirs)) edit.summary->overlays.push_back(other.number);
+    }
+  }
+  return {};
+}
+
 void mark_summary_hidden(contract::ConfigDiffSummary& summary) {
   if (summary.kind == contract::ConfigDiffKind::other) summary.kind = contract::ConfigDiffKind::hidden;
 }
@@ -369,10 +404,19 @@ Task<Result<Page<ChangeResponse>>> list_matching_changes(ServiceContext& service
   CO_TRY(auto found,
          co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_changes, filter, page));
   Page<ChangeResponse> responses{.items = {}, .next_cursor = std::move(found.next_cursor)};
+  for (state::ListedChange& listed : found.items) {
+    if (needs_merge_preview(services, listed)) co_await preview_merge(services, ctx, listed);
+  }
+  if (!filter.waiting_for.empty()) {
+    // A change that was sent back or cannot be merged waits for its authors, and any other for its reviewers.
+    std::erase_if(found.items, [&](const state::ListedChange& listed) {
+      const bool needs_update = listed.next_actions.front().action == ChangeAction::update;
+      return needs_update != (std::ranges::count(listed.authors, filter.waiting_for) != 0);
+    });
+  }
   if (found.items.empty()) co_return responses;
   std::vector<Change> changes;
   for (state::ListedChange& listed : found.items) {
-    if (needs_merge_preview(services, listed)) co_await preview_merge(services, ctx, listed);
     // NOLINTNEXTLINE(cppcoreguidelines-slicing): the rest is read from `listed`
     ReadableChange change = restrict_to_caller(ctx, listed, listed.omits_secrets);
     ChangeResponse& response = responses.items.emplace_back(describe_change(*ctx.caller, change));
@@ -384,6 +428,7 @@ Task<Result<Page<ChangeResponse>>> list_matching_changes(ServiceContext& service
       if (is_listed || !has_ended(change.state)) response.edits.push_back(describe_edit(services, ctx, change, edit));
       if (!is_listed && !has_ended(change.state)) response.edits.back().summary.reset();
     }
+    add_edit_facts(services, *ctx.caller, change, response);
     changes.push_back(std::move(change));
   }
   CO_TRYV(co_await run_on_worker(
@@ -682,12 +727,14 @@ Task<Result<ChangeResponse>> read_change(ServiceContext& services, const Request
     published.push_back(has_ended(change.state) ? nullptr : find_diff_base(services, edit.address));
     secret.push_back(is_secret_edit(services, edit));
   }
+  add_edit_facts(services, *ctx.caller, change, response);
   mask_events(services, ctx, change);
   response.events = std::exchange(change.events, {});
   const auto compare = [&, keyring = services.keyring,
                         max_bytes = services.limits.max_transfer_bytes](const HistorySource& source) -> Result<> {
     TRY(response.possible_approvers,
         find_possible_approvers(source.local_queries(), ctx, kMaxListedApprovers, response));
+    TRYV(add_overlays(source.local_queries(), response));
     EditComparer comparer(ctx, source, keyring.get(), change, max_bytes);
     for (std::size_t i = 0; i < change.edits.size(); ++i)
       comparer.add(change.edits[i], published[i], secret[i], response.edits[i]);

@@ -169,6 +169,7 @@ Task<Result<contract::AudiencePreview>> preview_audience(ServiceContext& service
     const bool is_free = !gets_overlapping_change(instance.identity, change, earlier);
     preview.items.push_back({.name = escape_unprintable(instance.name_or_ip()),
                              .ip = instance.ip,
+                             .labels = escape_unprintable(instance.identity.label_text),
                              .matches = is_free && matcher.matches_selector(instance.identity),
                              .selected = is_free && matcher.matches(instance.identity)});
   }

@@ -39,6 +39,15 @@ ReleasePtr find_undone_release(const RequestContext& ctx, const RollbackItem& it
   return edit ? edit : item.current;
 }
 
+// Returns true if the published release is that of a rollback, and the item restores what that has taken back.
+bool undoes_rollback(const RollbackPlan& plan, const RollbackItem& item) {
+  const Release& current = *item.current;
+  if (plan.change && plan.change->number == current.change_number) return plan.change->kind == ChangeKind::rollback;
+  // A deletion names the release that it undoes, and any other rollback the one that it restores.
+  return item.restored && current.rolled_back_from && current.change_number != 0 &&
+         item.restored->number + (current.deleted ? 1 : 0) > *current.rolled_back_from;
+}
+
 Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, const Deadline& deadline,
                         contract::RollbackPreview& preview) {
   DiffBudget budget(kMaxPreviewBytes, kMaxPreviewConfigBytes);
@@ -58,6 +67,10 @@ Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, con
         summary.overlays.push_back(change.number);
     }
     summary.superseded = item.changed_since;
+    if (std::vector<ChangeNumber>& rollbacks = preview.undone_rollbacks;
+        item.changes_release(ctx) && undoes_rollback(plan, item) && rollbacks.size() < kMaxPreviewNotes &&
+        std::ranges::count(rollbacks, current.change_number) == 0)
+      rollbacks.push_back(current.change_number);
     const bool is_listed = ++preview.config_count <= kMaxPreviewConfigs;
     if (!is_hidden && undone != item.restored && !undone->deleted && !current.load_error && item.restored) {
       if (budget.try_consume(undone->format, reveal_content(ctx, *undone), item.restored->format,

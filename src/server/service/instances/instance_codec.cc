@@ -140,7 +140,8 @@ class InstanceRecordDecoder {
     if (in.selection() != 0) out.selection = selections_[in.selection() - 1];
     out.identity = {.ring_position = in.ring_position(),
                     .labels = {in.labels().begin(), in.labels().end()},
-                    .application = out.traits->application};
+                    .application = out.traits->application,
+                    .label_text = in.label_text()};
     if (in.sees_own()) out.identity.visibility = InstanceIdentity::Visibility::matching;
     if (in.ip().size() == out.identity.ip.size()) std::ranges::copy(in.ip(), out.identity.ip.begin());
     out.current_content = content(in.current_content());
@@ -287,6 +288,7 @@ void InstanceRecordEncoder::add(const InstanceRecord& record) {
     out.set_ring_position(record.identity.ring_position);
     out.mutable_ip()->assign(record.identity.ip.begin(), record.identity.ip.end());
     out.mutable_labels()->Add(record.identity.labels.begin(), record.identity.labels.end());
+    out.set_label_text(record.identity.label_text);
     out.set_has_name(record.has_explicit_name);
     out.set_first_seen_revision(record.first_seen_revision);
     out.set_first_seen_at(age(record.first_seen_at));

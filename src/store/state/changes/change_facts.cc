@@ -16,6 +16,7 @@ std::vector<ChangeAction> list_sensible_actions(const Change& change, const Chan
   using enum ChangeAction;
   switch (change.state) {
     case ChangeState::open:
+      if (change.is_pending() && !facts.outdated_config.empty()) return {update, pause, publish, close};
       if (change.sent_back || !facts.outdated_config.empty()) return {update, publish, close};
       if (change.is_pending()) return {pause, publish, target, approve, send_back, update, close};
       if (facts.approvals < facts.approvals_needed) return {approve, send_back, publish, target, update, close};

@@ -26,7 +26,9 @@ struct ChangeFilter {
   std::string config{};                       // The address of a config that it edits.
   std::optional<Timestamp> since{}, until{};  // since <= Change::updated_at < until
   std::string author{};
-  std::string waiting_for{};  // Only open changes for which it is this user's turn.
+  // Only open changes for which it is this user's turn. An outdated one is listed for its authors and its reviewers,
+  // because only services can tell whether it can be merged.
+  std::string waiting_for{};
   bool emergency_only = false;
   ChangeNumber number = 0;
   // The configs whose edits the caller sees in changes that are open or closed, and in the others. A change without

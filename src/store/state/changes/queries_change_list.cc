@@ -188,7 +188,9 @@ class ChangeLister {
          std::ranges::none_of(load_release_edits(db_, change, total, filter_.exclude_secrets), is_selected)))
       return;
     add_change_details(db_, policies_, filter_.now, change);
-    if (!filter_.waiting_for.empty() && !is_waiting_for_user(db_, change, filter_.waiting_for)) return;
+    const bool may_conflict =
+        !change.next_actions_if_merged.empty() && std::ranges::count(change.authors, filter_.waiting_for) != 0;
+    if (!filter_.waiting_for.empty() && !may_conflict && !is_waiting_for_user(db_, change, filter_.waiting_for)) return;
     if (has_edit_rows) {
       if (filter_.exclude_secrets)
         std::erase_if(change.edits, [&](const Edit& edit) { return describe_edit(change, edit, false).is_secret; });

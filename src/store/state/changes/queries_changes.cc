@@ -68,6 +68,14 @@ std::vector<Edit> load_release_edits(Database& db, const Change& change, std::si
 
 void add_change_details(Database& db, PolicyCache& policies, Timestamp now, ChangeDetails& change) {
   if (change.first_release_id != 0) change.published_revision = change.state_revision;
+  if (change.first_release_id != 0 && change.kind == ChangeKind::rollback) {
+    RowCursor rows = db.query(
+        "SELECT number FROM change INDEXED BY change_by_rollback WHERE rolled_back_by = ? AND rolled_back_by <> 0 "
+        "ORDER BY number LIMIT 20",
+        change.number);
+    while (rows.next())
+      change.rolls_back.push_back(rows.get_uint(0));
+  }
   if (change.edits.empty()) return;
   change.ignored_approvals = count_approvals(db, policies, change);
   change.next_actions = evaluate_next_actions(db, policies, change, now, false, change.blocked_by);

@@ -108,6 +108,8 @@ struct ChangeDetails : Change {
   ChangeNumber blocked_by = 0;            // As in ChangeFacts.
   std::optional<Steps> required_steps{};  // Set only while it is open.
   Revision published_revision = 0;        // 0 if it has no releases.
+
+  std::vector<ChangeNumber> rolls_back{};  // The first 20 changes that have it as their Change::rolled_back_by.
 };
 
 // A pending change that the leader should try to publish.
@@ -346,6 +348,8 @@ class Queries {
 
   // Checks an encoded log::Command without changing anything. See dry_run_command() in apply/apply.h.
   Result<std::string> dry_run_command(std::string_view encoded_command) const;
+  // Returns whether a command of this actor with this idempotency key was accepted, as long as its outcome is kept.
+  Result<bool> is_request_applied(const std::string& actor, const std::string& idempotency_key) const;
 
   struct RowCounts {
     std::uint64_t environments, applications, releases, drafts, users, access_keys, audit_records;

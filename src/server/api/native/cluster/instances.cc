@@ -51,6 +51,7 @@ contract::Instance to_instance_record(const service::ServiceContext& services, c
       .name = escape_unprintable(instance.name),
       .protocol = instance.protocol,
       .application = escape_unprintable(instance.identity.application),
+      .labels = escape_unprintable(instance.identity.label_text),
       .release_number = instance.running_content.release_number,
       .revision = instance.running_content.revision,
       .change = instance.running_content.change,
