@@ -49,12 +49,17 @@ test("one proposes, another comments on a line, sends back, approves and publish
   await bens.getByText("Changes requested").first().waitFor(); // a page that misses this asks him to review again
 
   await annas.getByText("Changes requested").first().waitFor();
+  await annas.getByRole("textbox", { name: "Response" }).fill("halved it");
+  await annas.getByRole("button", { name: "Reply" }).click();
+  await annas.getByRole("textbox", { name: "Reply" }).fill("a guess");
   await annas.getByRole("button", { name: "Edit" }).click();
   await annas.locator(".cm-line", { hasText: "size: 100" }).click();
   await annas.keyboard.press("End");
   for (let count = 0; count < 3; count++) await annas.keyboard.press("Backspace");
   await annas.keyboard.type("50");
   await annas.getByRole("button", { name: "Save" }).click();
+  assert.equal(await annas.getByRole("textbox", { name: "Review", exact: true }).inputValue(), "halved it");
+  assert.equal(await annas.getByRole("textbox", { name: "Reply" }).inputValue(), "a guess");
 
   await bens.getByRole("button", { name: "Approve" }).waitFor();
   const editor = await console.open("/apps/shop/prod/default/application.yaml", as("ben"));
@@ -118,6 +123,10 @@ test("a conflict with a newer release is refused in the words of the page", asyn
   await page.getByRole("button", { name: "Edit", exact: true }).click();
   await page.getByRole("radio", { name: "Mine" }).check();
   await page.getByRole("button", { name: "Use this" }).click();
+  await node.publish(key, "a: 1\nb: 5\nc: 6\nd: 1\n");
+  await page.getByRole("button", { name: "Save" }).click();
+  await page.getByText("Release 3 was published in the meantime, and conflicts").waitFor();
+  await page.getByRole("button", { name: "Use this" }).click();
   await page.getByRole("button", { name: "Save" }).click();
   await page.getByRole("button", { name: "Save" }).waitFor({ state: "detached" });
   await node.request("POST", `changes/${number}/publish`, {});
@@ -154,7 +163,7 @@ test("a rollback and a deletion of several configs are proposed where changes ne
   assert.match(await live(), /size/, "nothing was published");
 });
 
-test("an edit does not replace contents that another user has saved meanwhile, and stays on the page", async () => {
+test("an edit is merged with what others save or publish meanwhile, and the page asks before it is lost", async () => {
   const contents = (size: number) => ({ edits: [{ address: key, content: `pool:\n  size: ${size}\n  wait: 5\n` }] });
   const { number } = await node.request<{ number: number }>("POST", "changes", {
     title: "Pool",
@@ -168,10 +177,21 @@ test("an edit does not replace contents that another user has saved meanwhile, a
   await node.request("PUT", `changes/${number}`, { title: "Larger pool", ...contents(80) });
   await page.getByRole("heading", { level: 1, name: "Larger pool" }).waitFor();
   await page.getByRole("button", { name: "Save" }).click();
-  await page.getByRole("alert").getByText("has been edited since revision").waitFor();
-  await page.locator(".cm-line", { hasText: "wait: 55" }).waitFor();
-  const now = await node.request<{ edits: { content: string }[] }>("GET", `changes/${number}`);
-  assert.equal(now.edits[0]?.content, contents(80).edits[0]?.content);
+  await page.getByRole("alert").getByText("Not saved yet").waitFor();
+  for (const hasText of ["size: 80", "wait: 55"]) await page.locator(".cm-line", { hasText }).waitFor();
+  const stored = async (of: number) =>
+    (await node.request<{ edits: { content: string }[] }>("GET", `changes/${of}`)).edits[0]?.content;
+  assert.equal(await stored(number), contents(80).edits[0]?.content);
+
+  const asked = page.waitForEvent("dialog").then(async (dialog) => (await dialog.dismiss(), dialog.message()));
+  await page.getByRole("main").getByRole("link", { name: "Changes" }).click();
+  assert.match(await asked, /What you have typed is not saved/);
+
+  await node.request("POST", `changes/${number}/reviews`, { verdict: "close" });
+  await page.getByText("Saving opens a new one.").waitFor();
+  await page.getByRole("button", { name: "Save" }).click();
+  await page.getByRole("heading", { level: 1, name: `#${number + 1}` }).waitFor();
+  assert.equal(await stored(number + 1), "pool:\n  size: 80\n  wait: 55\n");
 });
 
 test("the diff comes first, and the only main button is the next step", async (t) => {
@@ -207,6 +227,17 @@ test("the diff comes first, and the only main button is the next step", async (t
     (await node.activeChanges(key)).filter(({ audience }) => audience),
     [],
   );
+});
+
+test("a developer is told what the change waits for, and an auditor why its content is hidden", async () => {
+  for (const role of ["developer", "auditor"]) await node.addUser(role, as(role).password, { role });
+  const token = await node.logIn("developer", as("developer").password);
+  const number = await node.openChange(key, "pool:\n  size: 93\n", { title: "Mine" }, token);
+  const page = await console.open(`/changes/${number}`, as("developer"));
+  await page.getByText("Needs 1 more approval").waitFor();
+  assert.doesNotMatch(await page.getByRole("region", { name: "Actions" }).innerText(), /role/);
+  const auditors = await console.open(`/changes/${number}`, as("auditor"));
+  await auditors.getByText("because your role does not let you read it").waitFor();
 });
 
 test("the user who created a pipeline's access key is told why that rules out approving", async () => {
@@ -248,6 +279,48 @@ test("a change that needs no approval and has none is not shown as approved", as
   await page.getByRole("listitem").filter({ hasText: "Unreviewed" }).getByText("Open", { exact: true }).waitFor();
 });
 
+test("the start page shows a schedule, its failure, and a rollback that one more click cannot undo", async () => {
+  const key = "dev/undo/default/a.yaml";
+  for (const pool of [5, 0]) await node.publish(key, `pool: ${pool}\n`);
+  const page = await console.open("/?application=undo");
+  const rows = page.getByRole("listitem", { name: /^Change #/ });
+  const bad = Number((await rows.first().getAttribute("aria-label"))?.split("#")[1]);
+  await rows
+    .first()
+    .getByRole("button", { name: /^Roll back/ })
+    .click();
+  await page.getByRole("button", { name: "Roll back 1 config" }).click();
+  const title = rows.first().getByRole("link", { name: `Roll back #${bad}` });
+  await title.waitFor();
+  assert.equal(await rows.first().getByRole("button").count(), 0);
+  await title.click();
+  await page.getByRole("button", { name: /^Undo rollback/ }).click();
+  await page.getByText(`This restores values that were rolled back by #${bad + 1}.`).waitFor();
+  await page.getByRole("button", { name: "Restore 1 config" }).click();
+  await page.getByRole("link", { name: `This rolls back change #${bad}` }).click();
+  await page.getByRole("link", { name: `Its content is live again, through change #${bad + 2}` }).waitFor();
+  await page
+    .getByRole("listitem")
+    .getByRole("link", { name: `Change #${bad + 1}` })
+    .waitFor();
+
+  await page.goto(`${console.url}/console/?application=undo`);
+  const later = await node.openChange(key, "pool: 7\n", { title: "Later" });
+  await node.request("POST", `changes/${later}/publish`, { publish_at: "2099-01-01T00:00:00Z" });
+  await rows.getByText(/^Scheduled for [\d-]+ [\d:]+ UTC/).waitFor();
+  // A short schedule cannot be made to fail without a race, so the reason of the node is added to its answer.
+  const problem = { code: "conflict", reason: "schedule_missed", message: "it was due at 2026-01-02T03:04:05.000Z" };
+  await page.route(/\/v1\/changes\?.*application=undo/, async (route) => {
+    const { items } = (await (await route.fetch()).json()) as { items: object[] };
+    const failed = { publisher: undefined, publish_at: undefined, problem: problem.message, problem_error: problem };
+    await route.fulfill({ json: { items: [{ ...items[0], ...failed, approvals_needed: 1 }] } });
+  });
+  await page.reload();
+  await rows.getByText("Publish failed").waitFor();
+  await rows.getByText(/^it was due at [\d-]+ [\d:]+ UTC/).waitFor();
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+});
+
 test("the author is not told to wait for an approval that is not needed", async () => {
   const edits = [{ address: "dev/free/default/a.yaml", content: "pool: 6\n" }];
   await node.publish("dev/free/default/a.yaml", "pool: 5\n");
@@ -269,8 +342,12 @@ test("a change is scheduled during a freeze time, the schedule is canceled, and 
   await page.getByText("prod is frozen until").waitFor();
   await page.getByRole("button", { name: "Publish" }).click();
   await dialog.getByLabel("Time").fill(`${new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 10)}T03:00`);
-  await dialog.getByRole("button", { name: "Publish" }).click();
+  await dialog.getByRole("button", { name: "Schedule" }).click();
   await page.getByText(/^Scheduled for .* by anna$/).waitFor();
+  await page
+    .getByRole("listitem")
+    .getByText(/^[\d-]+ 03:00:00 UTC/)
+    .waitFor();
   await page.getByRole("button", { name: "Cancel publish" }).click();
   await page.getByText(/^Scheduled for/).waitFor({ state: "detached" });
   await page.getByRole("button", { name: "Close", exact: true }).click();

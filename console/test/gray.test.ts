@@ -15,9 +15,9 @@ test("the config, its application and the list show a gray release, and its inst
   await node.publish(key, "pool: 5\n");
   const number = await node.openChange(key, "pool: 9\n", { targeting: { name: "canary", labels: ["blue"] } });
   const { key: access } = await node.request<{ key: string }>("POST", "keys", { application: "shop" });
-  const read = async (name: string, labels: string) => {
+  const read = async (name: string, labels: string, config = key) => {
     const headers = { Authorization: `Bearer ${access}`, "X-Config-Instance": name, "X-Config-Labels": labels };
-    assert.ok((await fetch(`${node.url}/v1/configs/${key}`, { headers })).ok);
+    assert.ok((await fetch(`${node.url}/v1/configs/${config}`, { headers })).ok);
   };
   await Promise.all([read("a", "red"), read("b", "red"), read("c", "blue")]);
 
@@ -29,9 +29,22 @@ test("the config, its application and the list show a gray release, and its inst
   await waitForIdle(page);
   assert.deepEqual(await findViolations(page), []);
 
+  const second = "dev/shop/default/second.yaml";
+  for (const size of [1, 2, 3]) await node.publish(second, `size: ${size}\n`);
+  await read("c", "blue", second);
+  await page.goto(`${console.url}/console/instances`);
+  await page.getByText("1 runs a change in progress").waitFor();
+  assert.equal(await page.getByText("all up to date").count(), 0);
+  await page.goto(`${console.url}/console/instances?config=second.yaml`);
+  await page
+    .getByRole("row", { name: /second\.yaml.*Labels: blue/ })
+    .getByRole("cell", { name: "3", exact: true })
+    .waitFor();
+
   const list = await console.open("/?show=in_progress");
   await list.getByText("Live on 1 of 3 instances").waitFor();
   await list.getByRole("link", { name: "canary" }).click();
+  await list.getByText("sent it to 100% of the instances matching blue").waitFor();
   await waitForIdle(list); // what is still loading moves the buttons
   await list.getByRole("button", { name: "Publish to all" }).click();
   await list.getByRole("dialog").getByRole("button", { name: "Publish" }).click();
@@ -58,16 +71,19 @@ test("with approvals, a gray release for one host starts from an open change, an
   await eventually("the percentage is 100", async () => (await percent.inputValue()) === "100");
   await percent.fill("10");
   await dialog.getByRole("switch", { name: "Widen in automatic steps" }).check();
+  await dialog.getByRole("combobox", { name: "Later steps" }).fill("25");
+  await page.keyboard.press("Enter");
   await dialog.getByRole("button", { name: "Start a gray release" }).click();
 
   const gray = page.getByRole("region", { name: "Deployment" });
-  for (const text of ["10.0.0.7", "50%", "started by ben"]) await gray.getByText(text).waitFor();
+  for (const text of ["10.0.0.7", "25%", "50%", "started by ben"]) await gray.getByText(text).waitFor();
   await dialog.waitFor({ state: "detached" });
   await waitForIdle(page);
   assert.deepEqual(await findViolations(page), []);
+  await page.getByRole("textbox", { name: "Review", exact: true }).fill("too slow");
   await page.getByRole("button", { name: "Stop" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Stop" }).click();
-  await page.getByText("Stopped: ben asked for it").waitFor();
+  await page.getByText("Stopped: ben asked for it: too slow").waitFor();
 });
 
 test("a gray release is widened, and new content takes over its instances as a new change", async () => {

@@ -261,6 +261,7 @@ test("the form shows whom the rule selects, warns at none, and starts with the t
   await page.getByRole("button", { name: "To some instances first" }).click();
   const form = page.getByRole("dialog", { name: "Start a gray release" });
   await form.getByText("Starts with 1 of 4 instances.").waitFor();
+  assert.equal(await form.getByText("included", { exact: true }).count(), 0);
   const share = form.getByRole("textbox", { name: "Percentage of instances" });
   await share.fill("0.01");
   await form.getByText("Selects none of the 4 instances.").waitFor();

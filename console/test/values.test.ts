@@ -67,6 +67,19 @@ test("the value at the cursor is encrypted, also after characters of several byt
   assert.equal(await page.getByRole("textbox", { name: "Value", exact: true }).inputValue(), "first");
 });
 
+test("the format changes without an edit, and encrypting a reference in env is warned about", async () => {
+  await console.node.publish("dev/wide/default/vars", "HOST=db\nURL=${HOST}/shop\n", "format=text");
+  const page = await console.open("/apps/wide/dev/default/vars");
+  await page.getByRole("combobox", { name: "Format" }).selectOption("env");
+  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await page.getByText("The format changes from text to env.").waitFor();
+  await page.getByRole("button", { name: "Publish to dev" }).click();
+  await page.getByText("Release 2 is live").waitFor();
+  await page.locator(".cm-line", { hasText: "URL=" }).click();
+  await page.getByRole("button", { name: "Encrypt this value" }).click();
+  await page.getByRole("dialog").getByText("programs will get ${HOST} as plain text").waitFor();
+});
+
 test("a plain password in prod gets a hint, becomes a chip, and is revealed only with the permission", async () => {
   await console.node.publish(`${directory}/db.yaml`, 'db:\n  password: "hunter\\"2"\n');
   const path = "/apps/shop/prod/default/db.yaml";

@@ -4,7 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 
 import { api, unwrap, fetchAllPages, type Schemas } from "./client";
 import { dependsOn, dependsOnListed } from "./dependencies";
-import { formatAddress, parseAddress, configScope, type ConfigAddress } from "./address";
+import { formatAddress, type ConfigAddress } from "./address";
 import { useCan } from "./authorization";
 import { emergencyHeader } from "./publishRules";
 import type { paths } from "./schema";
@@ -51,6 +51,12 @@ export const isAllowed = (change: Change, name: string) => {
   const action = findAction(change, name);
   return action !== undefined && !action.refusal;
 };
+
+// Returns whether the user can roll the change back: at once, after a review, or in an emergency.
+export function canRollBack(change: Change) {
+  const action = findAction(change, "roll_back");
+  return action !== undefined && Boolean(!action.refusal || action.emergency || change.can_propose);
+}
 
 export const listChanges = (query: ChangeFilter, signal?: AbortSignal) =>
   unwrap(api.GET("/v1/changes", { params: { query }, signal }));
@@ -126,17 +132,16 @@ export const publishChange = (
     }),
   );
 
-export const controlChange = ({ number }: Change, action: "pause" | "resume" | "stop", emergency?: string) =>
+// `comment` is the reason for a pause or a stop.
+export const controlChange = (
+  { number }: Change,
+  action: "pause" | "resume" | "stop",
+  { comment, emergency }: { comment?: string; emergency?: string | undefined },
+) =>
   unwrap(
     api.POST(`/v1/changes/{number}/${action}`, {
       params: { path: { number } },
-      body: {},
+      body: { comment },
       headers: emergencyHeader(emergency),
     }),
   );
-
-// Returns whether the user can comment on the change. Auditors and viewers can only read it.
-export function useCanComment(change: Change) {
-  const can = useCan();
-  return isActive(change) && change.edits.some(({ address }) => can("read_draft", configScope(parseAddress(address))));
-}

@@ -99,6 +99,28 @@ export const instanceId = ({ address, ip, protocol, client, instance, applicatio
 export const configAddresses = ({ address, configs }: Instance) =>
   configs?.map((config) => config.address) ?? [address];
 
+// Returns the instance as a reader of only those configs that `selects` accepts, or undefined if it reads none.
+export function narrowInstance(instance: Instance, selects: (address: string) => boolean): Instance | undefined {
+  if (!instance.configs) return selects(instance.address) ? instance : undefined;
+  const configs = instance.configs.filter(({ address }) => selects(address));
+  const shown = configs.find(({ address }) => address === instance.address) ?? configs[0];
+  if (!shown) return undefined;
+  const refusal = shown.address === instance.address ? instance.refusal : undefined;
+  return {
+    ...instance,
+    ...shown,
+    change: shown.change,
+    behind: configs.some(({ behind }) => behind),
+    refusal,
+    configs,
+  };
+}
+
+// Returns the numbers of the changes in progress that the instance runs.
+export const runningChanges = (instance: Instance) => [
+  ...new Set([instance, ...(instance.configs ?? [])].flatMap(({ change }) => change ?? [])),
+];
+
 // Instances come and go without a commit. Many of them are work for all nodes.
 const pollIntervalMs = (instances: number, fastPolling = false) =>
   fastPolling ? Math.max(1000, 3 * instances) : instances > 2000 ? 60_000 : 5000;

@@ -38,7 +38,13 @@ export const rollBack = (
 // Without showing the preview. Fails if one of the configs has changed since, or if the preview has a warning.
 export async function rollBackUnattended(target: RollbackTarget) {
   const preview = await rollbackPreviewQuery(target).queryFn();
-  if (preview.old_passwords || preview.not_undone || preview.stops || preview.already_undone)
+  if (
+    preview.old_passwords ||
+    preview.not_undone ||
+    preview.stops ||
+    preview.already_undone ||
+    preview.undone_rollbacks
+  )
     throw new Error("the user must see the preview");
   return rollBack(target, preview);
 }

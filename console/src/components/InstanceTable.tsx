@@ -10,6 +10,7 @@ import {
   isUnhealthy,
   instanceName,
   configAddresses,
+  runningChanges,
   useInstances,
   type Instance,
   type InstanceList,
@@ -42,6 +43,7 @@ const messages = defineMessages("instances-table", {
     address: "Address",
     client: "Client",
     access_key: "Access key",
+    labels: "Labels:",
     protocol: "Protocol",
     node: "Node",
     cut: "Showing the first {{number}}. Run “config-center instances” to list them all.",
@@ -67,6 +69,7 @@ const messages = defineMessages("instances-table", {
     address: "地址",
     client: "客户端",
     access_key: "访问密钥",
+    labels: "标签：",
     protocol: "协议",
     node: "节点",
     cut: "仅显示前 {{number}} 条。可用命令“config-center instances”列出全部。",
@@ -135,7 +138,7 @@ function useColumns(isSingleConfig: boolean, isShared: boolean): Column<Instance
             </Text>
             {instance.release}
           </span>
-          {[...new Set([instance, ...(instance.configs ?? [])].flatMap(({ change }) => change ?? []))].map((number) => (
+          {runningChanges(instance).map((number) => (
             <ChangeLink key={number} number={number} c="violet">
               #{number}
             </ChangeLink>
@@ -197,6 +200,11 @@ function useColumns(isSingleConfig: boolean, isShared: boolean): Column<Instance
               name={instanceName(instance)}
               title={[instance.instance, instance.ip].filter(Boolean).join(" · ")}
             />
+            {instance.labels && (
+              <Text size="xs" c="dimmed" truncate title={`${t("labels")} ${instance.labels}`}>
+                {t("labels")} <bdi className="mono">{instance.labels}</bdi>
+              </Text>
+            )}
             {instance.access_key && (
               <Text size="xs" c="dimmed" truncate title={`${t("access_key")} ${instance.access_key}`}>
                 {instance.access_key_name ?? instance.access_key}

@@ -10,18 +10,19 @@ import { messages } from "./messages";
 interface Target {
   change?: number | undefined;
   revision?: number | undefined;
+  isUndo?: boolean | undefined; // the change is a rollback itself
 }
 
-function useTitle({ change, revision = 0 }: Target) {
+function useTitle({ change, revision = 0, isUndo }: Target) {
   const t = useMessages(messages);
-  return change ? t("of_change", { change }) : t("of_revision", { revision });
+  return change ? t(isUndo ? "undo_change" : "of_change", { change }) : t("of_revision", { revision });
 }
 
-export function RollbackDialog({ change, revision, onClose }: Target & { onClose: () => void }) {
+export function RollbackDialog({ change, revision, isUndo, onClose }: Target & { onClose: () => void }) {
   const t = useMessages(messages);
   const [isWhole, setWhole] = useState(false);
   const target = change && !isWhole ? { change } : { revision };
-  const title = useTitle(target);
+  const title = useTitle({ ...target, isUndo });
   return (
     <Modal opened onClose={onClose} title={title} size="lg">
       {change && revision && (
@@ -36,7 +37,7 @@ interface Props extends ButtonProps, Target {
   onOpen?: () => void; // the page shows the dialog, because this button can disappear meanwhile
 }
 
-export function RollbackButton({ change, revision, onOpen, ...styleProps }: Props) {
+export function RollbackButton({ change, revision, isUndo, onOpen, ...styleProps }: Props) {
   const t = useMessages(messages);
   const [isOpen, setOpen] = useState(false);
   return (
@@ -44,14 +45,14 @@ export function RollbackButton({ change, revision, onOpen, ...styleProps }: Prop
       <Button
         variant="default"
         leftSection={<IconArrowBackUp size={16} />}
-        aria-label={useTitle({ change, revision })}
+        aria-label={useTitle({ change, revision, isUndo })}
         aria-haspopup="dialog"
         onClick={onOpen ?? (() => setOpen(true))}
         {...styleProps}
       >
-        {t("roll_back")}
+        {t(isUndo ? "undo" : "roll_back")}
       </Button>
-      {isOpen && <RollbackDialog change={change} revision={revision} onClose={() => setOpen(false)} />}
+      {isOpen && <RollbackDialog change={change} revision={revision} isUndo={isUndo} onClose={() => setOpen(false)} />}
     </>
   );
 }

@@ -75,7 +75,12 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
       const done = await rollBack(target, previewed, texts, mode === "emergency" ? line : undefined);
       if (done.already_undone) notifySuccess(formatError(done.already_undone));
       else if (!followChanges(done))
-        notifySuccess(t("done", { count: previewed.config_count, revision: done.revision }));
+        notifySuccess(
+          t(previewed.undone_rollbacks ? "restored" : "done", {
+            count: previewed.config_count,
+            revision: done.revision,
+          }),
+        );
       void client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
       onClose();
     },
@@ -198,7 +203,9 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
             loading={mutation.isPending}
             disabled={!isReady}
           >
-            {mode === "request" ? t("open_request") : t("act", { count: preview.config_count })}
+            {mode === "request"
+              ? t("open_request")
+              : t(preview.undone_rollbacks ? "restore" : "act", { count: preview.config_count })}
           </Button>
         </Group>
       </Group>

@@ -23,15 +23,21 @@ interface Props {
   setKeepPasswords: (keepPasswords: boolean) => void;
 }
 
-// Tells which passwords a rollback keeps or restores, which changes it stops, and what it cannot undo.
+// Tells which passwords a rollback keeps or restores, which changes it stops or undoes, and what it cannot undo.
 export function RollbackWarnings({ preview, error, keepPasswords, setKeepPasswords }: Props) {
   const t = useMessages(messages);
   const hasFailed = error instanceof ApiError && error.reason === "rollback_cannot_keep_passwords";
   const format = (numbers: number[]) => [...new Set(numbers)].map((number) => `#${number}`).join(", ");
   const stopped = format(preview?.stops?.map(({ number }) => number) ?? []);
   const kept = format(preview?.configs.flatMap(({ overlays }) => overlays ?? []) ?? []);
+  const undone = format(preview?.undone_rollbacks ?? []);
   return (
     <>
+      {undone && (
+        <Alert color="caution" role="status" py="xs">
+          {t("restores", { numbers: undone })}
+        </Alert>
+      )}
       {stopped && (
         <Alert color="violet" role="status" py="xs">
           {t("stops", { numbers: stopped })}

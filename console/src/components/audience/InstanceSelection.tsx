@@ -67,7 +67,9 @@ export function InstanceSelection({
       : items.filter(({ selected }) => selected).length;
   const numbers = { number: reached, count: items.length };
   const result = items
-    .filter(({ name, ip: address }) => `${name} ${address}`.toLowerCase().includes(filter.trim().toLowerCase()))
+    .filter(({ name, ip: address, labels = "" }) =>
+      `${name} ${address} ${labels}`.toLowerCase().includes(filter.trim().toLowerCase()),
+    )
     // In a long list the selected ones would be out of sight.
     .sort((a, b) => (items.length > maxRows && +b.selected - +a.selected) || collator.compare(a.name, b.name));
   const toggle = (name: string) => {
@@ -99,7 +101,7 @@ export function InstanceSelection({
       {result.length > 0 && (
         <Paper withBorder>
           <ScrollArea.Autosize mah={176} type="auto" scrollbars="y">
-            {result.slice(0, maxRows).map(({ name, ip: address, selected }) => (
+            {result.slice(0, maxRows).map(({ name, ip: address, labels, selected }) => (
               <Group key={`${name} ${address}`} gap="xs" px="xs" h={30} wrap="nowrap">
                 <Checkbox
                   size="xs"
@@ -113,7 +115,13 @@ export function InstanceSelection({
                 <Text size="xs" c="dimmed" className="mono" visibleFrom="xs">
                   {address !== name && address}
                 </Text>
-                {selected && (
+                {labels && (
+                  <Text size="xs" c="dimmed" className="mono" truncate title={labels}>
+                    <bdi>{labels}</bdi>
+                  </Text>
+                )}
+                {/* The node chooses the instances of a first step only when it starts. */}
+                {selected && autoSelectedCount === 0 && (
                   <Badge size="sm" color="violet" ml="auto" flex="none">
                     {t("gets_it")}
                   </Badge>

@@ -47,7 +47,7 @@ export function StepFields({
       <TagsInput
         label={t("percents")}
         value={steps.percents}
-        onChange={(percents) => set({ percents })}
+        onChange={(percents) => set({ percents: percents.toSorted((a, b) => Number(a) - Number(b)) })}
         splitChars={[",", " ", "%"]}
         acceptValueOnBlur
       />

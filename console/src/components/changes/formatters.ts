@@ -11,6 +11,8 @@ function getStatus(change: Change, isBaking: boolean) {
   switch (change.state) {
     case "open":
       if (change.sent_back) return ["sent_back", "caution"] as const;
+      if (change.problem && !change.publisher) return ["publish_failed", "failure"] as const;
+      if (change.edits.some(({ outdated }) => outdated)) return ["outdated", "caution"] as const;
       if (change.approvals_missing) return ["in_review", "blue"] as const;
       if (change.publish_at) return ["scheduled", "blue"] as const;
       return [change.publisher ? "waiting" : change.approvals_needed ? "in_review" : "open", "blue"] as const;
@@ -59,12 +61,14 @@ export function useChangeFormatters() {
       return t("with_reason", { status: t(change.state === "published" ? "failed" : change.state), reason });
     },
     // A change that was published without a comment has no title.
-    formatTitle: ({ title, name, edits: [first], edit_count: number }: Change) =>
-      title ||
-      name ||
-      (first && number === 1
-        ? t(first.remove ? "remove" : first.create ? "create" : "update", { name: parseAddress(first.address).name })
-        : t("several", { number })),
+    formatTitle: ({ title, name, kind, rolls_back: undone, edits: [first], edit_count: number }: Change) => {
+      if (title || name) return title || (name ?? "");
+      if (undone) return t("roll_back", { what: undone.map((other) => `#${other}`).join(", ") });
+      if (!first || number !== 1) return t(kind === "rollback" ? "roll_back_several" : "several", { number });
+      const config = parseAddress(first.address).name;
+      if (kind === "rollback") return t("roll_back", { what: config });
+      return t(first.remove ? "remove" : first.create ? "create" : "update", { name: config });
+    },
     // A published change bakes until `now` reaches its deadline: see useNow().
     formatStatus: (change: Change, now = Date.now()) => {
       const seconds = timeLeft(change, now)?.seconds ?? 0;

@@ -39,6 +39,10 @@ export const messages = defineMessages("change-status", {
     in_progress: "In progress",
     with_reason: "{{status}}: {{reason}}",
     failed: "Failed",
+    publish_failed: "Publish failed",
+    outdated: "Outdated",
+    roll_back: "Roll back {{what}}",
+    roll_back_several: "Roll back {{number}} configs",
   },
   zh: {
     number: "变更 #{{number}}",
@@ -76,5 +80,9 @@ export const messages = defineMessages("change-status", {
     in_progress: "进行中",
     with_reason: "{{status}}：{{reason}}",
     failed: "实例异常",
+    publish_failed: "发布失败",
+    outdated: "已过时",
+    roll_back: "回滚 {{what}}",
+    roll_back_several: "回滚 {{number}} 个配置",
   },
 });

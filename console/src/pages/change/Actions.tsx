@@ -5,9 +5,8 @@ import { getHotkeyHandler } from "@mantine/hooks";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { configScope, parseAddress } from "../../api/address";
-import { useCan } from "../../api/authorization";
 import {
+  canRollBack,
   controlChange,
   findAction,
   hasFailed,
@@ -17,11 +16,9 @@ import {
   openChange,
   reviewChange,
   updateChange,
-  useCanComment,
   type Action,
   type Change,
 } from "../../api/changes";
-import { formatError } from "../../api/errors";
 import { useUser } from "../../api/session";
 import { ChangeLink, changeRoute } from "../../components/changes/ChangeLink";
 import { ConfirmPopover } from "../../components/ConfirmPopover";
@@ -33,6 +30,7 @@ import { RollbackButton } from "../../rollback/RollbackButton";
 import { PublishDialog, type PublishAction } from "./PublishDialog";
 import { Reviewers } from "./Reviewers";
 import { messages } from "./messages";
+import { useTypedText } from "./typedTexts";
 import { useFormatRefusal } from "./useFormatRefusal";
 
 const isFrozen = (refusal: Action["refusal"]) => refusal?.reason === "environment_frozen";
@@ -42,8 +40,14 @@ function Status({ change, canRetry }: { change: Change; canRetry: boolean }) {
   const t = useMessages(messages);
   const formatRefusal = useFormatRefusal(change);
   const { state, environment, publish_at: at, blocked_by: blocker, ignored_approvals: ignored = [] } = change;
-  const explained = [change.approvals_missing ? "approve" : "", state === "open" ? "publish" : "", "resume"];
-  const refusals = explained.flatMap((name) => findAction(change, name)?.refusal ?? []).map(formatRefusal);
+  const { approvals_missing: missing, obstacle, problem_error: problem } = change;
+  const ownRefusal =
+    change.publisher && state === "open"
+      ? undefined
+      : findAction(change, state === "open" ? "publish" : "resume")?.refusal;
+  const reviewRefusal = missing ? findAction(change, "approve")?.refusal : undefined;
+  // A missing role is worth a word only if nothing else holds the change up.
+  const refusal = obstacle ?? (missing ? undefined : ownRefusal);
   const stuck = change.edits.find((edit) => edit.insufficient_approvers);
   const isReady = state === "open" && !change.publisher && isAllowed(change, "publish");
   const lines = [
@@ -52,7 +56,8 @@ function Status({ change, canRetry }: { change: Change; canRetry: boolean }) {
     state === "open" &&
       at &&
       t("scheduled", { time: formatDateTime(new Date(at)), name: formatActor(change.publisher ?? "") }),
-    ...new Set(refusals),
+    refusal ? formatRefusal(refusal) : missing && !change.sent_back && t("approvals_missing", { count: missing }),
+    reviewRefusal?.reason === "change_action_needs_reviewer" && formatRefusal(reviewRefusal),
     state === "open" && change.publish_when_approved && !change.publisher && t("publishes_when_approved"),
     state === "open" && change.publisher && !at && !blocker && t("publishes_when_allowed"),
     stuck && t("too_few_approvers", { key: stuck.address }),
@@ -64,7 +69,7 @@ function Status({ change, canRetry }: { change: Change; canRetry: boolean }) {
         <div key={index}>{line}</div>
       ))}
       {blocker ? <ChangeLink number={blocker}>{t("blocked_by", { number: blocker })}</ChangeLink> : null}
-      {change.problem && <div>{formatError(change.problem_error ?? change.problem)}</div>}
+      {problem && problem.reason !== obstacle?.reason && <div>{formatRefusal(problem)}</div>}
     </Text>
   );
 }
@@ -78,22 +83,22 @@ interface Props {
 
 export function Actions({ ref, change, isShown, onEdit }: Props) {
   const t = useMessages(messages);
-  const can = useCan();
   const { name: user } = useUser();
   const client = useQueryClient();
   const navigate = useNavigate();
-  const canComment = useCanComment(change);
-  const [text, setText] = useState("");
+  const [text, setText] = useTypedText("review");
   const [dialog, setDialog] = useState<PublishAction>();
   const [confirming, setConfirming] = useState<"close" | "stop">();
   // The page follows the change, but an approval is of contents that the user has had time to read.
   const [seen, setSeen] = useState(change.revision);
-  const { state, edits } = change;
+  const { state, edits, can_comment: canComment, can_propose: canPropose = false } = change;
   const hasText = text.trim() !== "";
   const isSentBack = state === "open" && Boolean(change.sent_back);
 
   const review = (verdict: "comment" | "approve" | "send_back" | "close", configs?: string[]) =>
     reviewChange(change, { verdict, text, configs }).then(() => setText(""));
+  const control = (action: "pause" | "stop") =>
+    controlChange(change, action, { comment: text }).then(() => setText(""));
   const requests = {
     comment: () => review("comment"),
     approve: () =>
@@ -107,9 +112,9 @@ export function Actions({ ref, change, isShown, onEdit }: Props) {
       if (hasText) await review("comment");
       await updateChange(change, {});
     },
-    pause: () => controlChange(change, "pause"),
-    resume: () => controlChange(change, "resume"),
-    stop: () => controlChange(change, "stop"),
+    pause: () => control("pause"),
+    resume: () => controlChange(change, "resume", {}),
+    stop: () => control("stop"),
     retry: async () => navigate(changeRoute((await openChange({ from: change.number })).number)),
   };
   const send = useMutation({
@@ -127,8 +132,7 @@ export function Actions({ ref, change, isShown, onEdit }: Props) {
   const targetLabel = state === "open" ? "start_gray" : "alter_audience";
   const first = change.actions?.[0];
   const primary = first && !first.refusal ? first.action : undefined;
-  const canOpen = edits.every((edit) => !edit.masked && can("edit_draft", configScope(parseAddress(edit.address))));
-  const canRetry = canOpen && ["stopped", "rolled_back", "closed"].includes(state);
+  const canRetry = canPropose && ["stopped", "rolled_back", "closed"].includes(state);
   const isRetryNext = state === "stopped" ? !change.stop?.superseded_by : hasFailed(change);
   const button = (label: Parameters<typeof t>[0], onClick: () => void, isPrimary = false, isReady = true) => (
     <Button
@@ -168,7 +172,7 @@ export function Actions({ ref, change, isShown, onEdit }: Props) {
             key={action}
             opened={confirming === action}
             onClose={() => setConfirming(undefined)}
-            message={t(`${action}_question`)}
+            message={[t(`${action}_question`), hasText && t("comment_is_reason")].filter(Boolean).join(" ")}
             confirmLabel={t(action)}
             onConfirm={() => send.mutate(action)}
             isLoading={send.isPending}
@@ -180,8 +184,6 @@ export function Actions({ ref, change, isShown, onEdit }: Props) {
         return null;
     }
   };
-  // The rollback dialog opens a change for review if the user may not roll back at once.
-  const canRollBack = state === "published" && (canOpen || isAllowed(change, "roll_back"));
   const buttons = [
     emergencies.length > 0 && (
       <Menu key="emergencies" position="top-end">
@@ -200,31 +202,39 @@ export function Actions({ ref, change, isShown, onEdit }: Props) {
       </Menu>
     ),
     canComment && hasText && button("comment", () => send.mutate("comment")),
-    canOpen && isInProgress(change) && change.name && button("new_content", onEdit),
+    canPropose && isInProgress(change) && change.name && button("new_content", onEdit),
     offered.toReversed().map(renderAction),
-    canRollBack && (
-      <RollbackButton key="roll_back" change={change.number} variant={isFailing(change) ? "filled" : "default"} />
+    canRollBack(change) && (
+      <RollbackButton
+        key="roll_back"
+        change={change.number}
+        isUndo={change.kind === "rollback"}
+        variant={isFailing(change) ? "filled" : "default"}
+      />
     ),
     canRetry && button("retry", () => send.mutate("retry"), isRetryNext),
   ]
     .flat(2)
     .filter(Boolean);
 
-  if (!canComment && state !== "open" && buttons.length === 0) return <Reviewers change={change} />;
+  // A text that can no longer be sent stays, so that it can be copied.
+  const hasField = canComment || text !== "";
+  if (!hasField && state !== "open" && buttons.length === 0) return <Reviewers change={change} />;
   return (
     <Paper ref={ref} withBorder component="section" aria-label={t("actions")} style={{ scrollMarginTop: 72 }}>
-      {(canComment || state === "open" || Boolean(change.approvals?.length)) && (
+      {(hasField || state === "open" || Boolean(change.approvals?.length)) && (
         <>
           <Grid gap="xl" p="md">
-            {canComment && (
+            {hasField && (
               <Grid.Col span={{ base: 12, md: "auto" }}>
                 <Textarea
                   label={t(isSentBack ? "answer" : "review_title")}
                   placeholder={t(isSentBack ? "answer_hint" : "review_hint")}
+                  description={!canComment && t("comment_too_late")}
                   value={text}
                   onChange={(event) => setText(event.currentTarget.value)}
                   onKeyDown={getHotkeyHandler([
-                    ["mod+Enter", () => hasText && !send.isPending && send.mutate("comment")],
+                    ["mod+Enter", () => canComment && hasText && !send.isPending && send.mutate("comment")],
                   ])}
                   maxLength={10_000}
                   autosize

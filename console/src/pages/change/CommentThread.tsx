@@ -1,13 +1,14 @@
-import { useState } from "react";
+import { use, useState } from "react";
 import { Badge, Button, Code, Group, Paper, Stack, Text } from "@mantine/core";
 
-import { useCanComment, type Change, type TimelineEvent } from "../../api/changes";
+import type { Change, TimelineEvent } from "../../api/changes";
 import { Actor } from "../../components/names";
 import { notifyError } from "../../components/notify";
 import { RelativeTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
 import { CommentForm } from "./CommentForm";
 import { messages } from "./messages";
+import { TypedTexts } from "./typedTexts";
 import { useReview } from "./useReview";
 
 export const startsThread = (event: TimelineEvent) => event.action === "comment" && !event.thread;
@@ -34,9 +35,9 @@ interface Props {
 // A comment with its replies. A resolved one is folded.
 export function CommentThread({ change, first, isAtLine }: Props) {
   const t = useMessages(messages);
-  const canComment = useCanComment(change);
   const review = useReview(change);
-  const [isReplying, setReplying] = useState(false);
+  const name = `reply ${first.id}`;
+  const [isReplying, setReplying] = useState(use(TypedTexts).has(name));
   const [isUnfolded, setUnfolded] = useState(false);
   const { id: thread, resolved_by: resolver } = first;
   const comments = (change.events ?? []).filter((event) => event.id === thread || event.thread === thread);
@@ -80,9 +81,15 @@ export function CommentThread({ change, first, isAtLine }: Props) {
             </div>
           ))}
         {isReplying && (
-          <CommentForm change={change} target={{ thread }} label={t("reply")} onClose={() => setReplying(false)} />
+          <CommentForm
+            change={change}
+            target={{ thread }}
+            name={name}
+            label={t("reply")}
+            onClose={() => setReplying(false)}
+          />
         )}
-        {isShown && !isReplying && canComment && (
+        {isShown && !isReplying && change.can_comment && (
           <Group gap="xs">
             <Button size="compact-sm" variant="default" onClick={() => setReplying(true)}>
               {t("reply")}

@@ -1,7 +1,7 @@
-import { useState, type ReactNode } from "react";
+import { use, useState, type ReactNode } from "react";
 import { Alert, Badge, Box, Button, Group, NumberInput, Stack, Text } from "@mantine/core";
 
-import { useCanComment, type Change, type Edit, type TimelineEvent } from "../../api/changes";
+import type { Change, Edit, TimelineEvent } from "../../api/changes";
 import { parseAddress } from "../../api/address";
 import { messages as statusMessages } from "../../components/changes/messages";
 import { ConfigLink } from "../../components/links";
@@ -11,6 +11,7 @@ import { useMessages } from "../../i18n";
 import { CommentForm } from "./CommentForm";
 import { messages } from "./messages";
 import { startsThread, CommentThread } from "./CommentThread";
+import { TypedTexts } from "./typedTexts";
 
 interface Props {
   change: Change;
@@ -27,7 +28,8 @@ function ConfigDiff({
 }: { edit: Edit } & Pick<DiffProps, "onLineClick" | "notes" | "unfoldedLines" | "onRendered">) {
   const t = useMessages(messages);
   const sides = getSides(edit);
-  if (!sides) return <Alert py="xs">{t(edit.masked ? "masked" : "not_kept")}</Alert>;
+  const isSecret = edit.secret || edit.base_secret || edit.summary?.difference === "hidden";
+  if (!sides) return <Alert py="xs">{t(!edit.masked ? "not_kept" : isSecret ? "masked" : "hidden")}</Alert>;
   const base = t("live", { version: edit.base_release ?? 0 });
   return (
     <Diff
@@ -78,8 +80,11 @@ function OtherChanges({ edit }: Pick<Props, "edit">) {
 // For a comment on the whole config, and for users who do not click a line.
 function NewComment({ change, edit }: Props) {
   const t = useMessages(messages);
-  const [line, setLine] = useState<number | "" | null>(null); // "": the whole edit; null: the form is closed
+  const name = `comment ${edit.address}`;
+  // "": the whole edit; null: the form is closed
+  const [line, setLine] = useState<number | "" | null>(use(TypedTexts).has(name) ? "" : null);
   if (line === null) {
+    if (!change.can_comment) return null;
     return (
       <Button size="compact-sm" variant="subtle" color="gray" mr="auto" onClick={() => setLine("")}>
         {t("comment_here")}
@@ -90,6 +95,7 @@ function NewComment({ change, edit }: Props) {
     <CommentForm
       change={change}
       target={{ address: edit.address, ...(line !== "" && { line }) }}
+      name={name}
       label={t("comment_on", { name: parseAddress(edit.address).name })}
       onClose={() => setLine(null)}
     >
@@ -114,11 +120,14 @@ export function EditDiff({ change, edit, onRendered }: Props & { onRendered: () 
   const address = parseAddress(edit.address);
   const sides = getSides(edit);
   // The lines with a new comment, and the change as it was then: the contents may change while the user types.
-  const [picked, setPicked] = useState<ReadonlyMap<number, Change>>(new Map());
+  const prefix = `line of ${edit.address} `;
+  const typedLines = [...use(TypedTexts).keys()].filter((name) => name.startsWith(prefix));
+  const [picked, setPicked] = useState<ReadonlyMap<number, Change>>(
+    () => new Map(typedLines.map((name) => [Number(name.slice(prefix.length)), change])),
+  );
   const threads = (change.events ?? []).filter((event) => startsThread(event) && event.address === edit.address);
   const getLine = (first: TimelineEvent) => (sides && !edit.remove ? first.current_line : undefined);
   const lines = threads.flatMap((first) => getLine(first) ?? []);
-  const canComment = useCanComment(change);
   const noteAt = (line: number): ReactNode => {
     const seen = picked.get(line);
     const close = () => setPicked((all) => new Map([...all].filter(([item]) => item !== line)));
@@ -133,7 +142,10 @@ export function EditDiff({ change, edit, onRendered }: Props & { onRendered: () 
           <CommentForm
             change={seen}
             target={{ address: edit.address, line }}
+            name={prefix + line}
             label={t("comment_on", { name: address.name })}
+            // After the refusal, the user has seen the new content.
+            onError={() => setPicked((all) => new Map(all).set(line, change))}
             onClose={close}
           />
         )}
@@ -157,7 +169,9 @@ export function EditDiff({ change, edit, onRendered }: Props & { onRendered: () 
       <ConfigDiff
         edit={edit}
         onLineClick={
-          canComment && !edit.remove ? (line) => setPicked((all) => new Map([[line, change], ...all])) : undefined
+          change.can_comment && !edit.remove
+            ? (line) => setPicked((all) => new Map([[line, change], ...all]))
+            : undefined
         }
         notes={new Map([...lines, ...picked.keys()].map((line) => [line, noteAt(line)]))}
         unfoldedLines={lines}
@@ -169,7 +183,7 @@ export function EditDiff({ change, edit, onRendered }: Props & { onRendered: () 
           .map((first) => (
             <CommentThread key={first.id} change={change} first={first} />
           ))}
-        {canComment && <NewComment change={change} edit={edit} />}
+        <NewComment change={change} edit={edit} />
       </Stack>
     </Box>
   );

@@ -1,120 +1,127 @@
-import { lazy, Suspense, useRef, useState } from "react";
+import { lazy, Suspense, use, useRef, useState } from "react";
 import { Alert, Badge, Box, Button, Group, Loader, Stack, Text, Textarea, TextInput } from "@mantine/core";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { updateChange, openChange, type Change, type Edit } from "../../api/changes";
-import { parseAddress } from "../../api/address";
+import { changeQuery, isInProgress, updateChange, openChange, type Change } from "../../api/changes";
+import { isConflict } from "../../api/errors";
 import { changedFields } from "../../api/updates";
 import { changeRoute } from "../../components/changes/ChangeLink";
 import { useChangeFormatters } from "../../components/changes/formatters";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { Editor } from "../../editor/Editor";
-import type { MergeRegion } from "../../editor/merge";
 import { useMessages } from "../../i18n";
-import { latestReleaseQuery, releaseQuery } from "../config/queries";
+import type { EditState } from "./editStates";
 import { messages } from "./messages";
+import { TypedTexts } from "./typedTexts";
 
 const ConflictResolver = lazy(async () => ({ default: (await import("../config/ConflictResolver")).ConflictResolver }));
 
-interface EditState {
-  edit: Edit;
-  text: string;
-  live: number; // the revision that a deletion expects; 0: nothing is published
-  baseRelease: number; // that the text is based on; the node merges it with later ones
-  mergedRelease: number; // the version that was published since, and is joined with the text
-  conflicts?: MergeRegion[]; // the result of that, if the user has to choose; then `text` is not merged
+// The change as the user has seen it, and what was typed until then.
+interface Start {
+  change: Change;
+  typed: EditState[];
+  attempt: number;
 }
 
-// The initial texts. If one of the configs was published in the meantime, both changes are merged.
-function useInitialEdits(change: Change) {
+function useEditStates({ change, typed, attempt }: Start) {
   return useQuery({
-    queryKey: ["initial edits", change.number, change.revision],
-    queryFn: async ({ client }): Promise<EditState[]> => {
-      const [{ mergeEdit }, { isConflict, resolveConflicts }] = await Promise.all([
-        import("./mergeEdit"),
-        import("../../editor/merge"),
-      ]);
-      return Promise.all(
-        change.edits.map(async (edit) => {
-          const address = parseAddress(edit.address);
-          const latest = await client.fetchQuery(latestReleaseQuery(address));
-          const existing = latest && !latest.deleted ? latest : null;
-          const start = {
-            edit,
-            text: edit.content ?? "",
-            live: existing?.revision ?? 0,
-            baseRelease: existing?.release ?? 0,
-            mergedRelease: 0,
-          };
-          if (!existing || edit.remove || (!edit.outdated && edit.base_release === existing.release)) return start;
-          const getContent = async (release: number) =>
-            release > 0 ? (await client.ensureQueryData(releaseQuery(address, release))).content : "";
-          const [base, theirs] = await Promise.all([getContent(edit.base_release ?? 0), getContent(existing.release)]);
-          const parts = await mergeEdit(base, theirs, start.text, edit.format ?? "text");
-          const merged = parts.some(isConflict) ? { conflicts: parts } : { text: resolveConflicts(parts, () => []) };
-          return { ...start, ...merged, mergedRelease: existing.release };
-        }),
-      );
-    },
+    queryKey: ["initial edits", change.number, change.revision, attempt],
+    queryFn: async ({ client }) => (await import("./editStates")).loadEditStates(client, change, typed),
     staleTime: Infinity,
     gcTime: 0,
     meta: { live: false },
   });
 }
 
-export function EditForm({ change, onClose }: { change: Change; onClose: () => void }) {
+// Edits an open change, gives a gray release new content, or else opens a new change. Saving never replaces what the
+// user has not seen: the form then merges that, and waits for another Save.
+export function EditForm({ change: latest, onClose }: { change: Change; onClose: () => void }) {
   const t = useMessages(messages);
   const client = useQueryClient();
   const navigate = useNavigate();
+  const typedTexts = use(TypedTexts);
+  const [start, setStart] = useState<Start>({ change: latest, typed: [], attempt: 0 });
+  const { change } = start;
   const [title, setTitle] = useState(useChangeFormatters().formatTitle(change));
   const [description, setDescription] = useState(change.description ?? "");
   const input = useRef(new Map<string, () => string>());
-  const [opened] = useState({ title, description });
-  const started = useInitialEdits(change);
+  const [opened] = useState({ title, description, state: change.state });
+  const started = useEditStates(start);
   const [resolved, setResolved] = useState<ReadonlyMap<EditState, string>>(new Map());
   const edits = started.data?.map((state) => {
     const text = resolved.get(state);
     return { ...state, ...(text !== undefined && { text, conflicts: undefined }), state };
   });
+  const getMode = (of: Change) =>
+    of.state === "open" ? "edit" : opened.state !== "open" && isInProgress(of) ? "new_content" : "new_change";
+  const markTyped = () => typedTexts.set("edit", "typed");
+  const close = () => {
+    typedTexts.delete("edit");
+    onClose();
+  };
 
+  const continueFrom = (now: Change, typed: EditState[]) => {
+    input.current.clear();
+    setStart({ change: now, typed, attempt: start.attempt + 1 });
+  };
+  const send = (typed: EditState[]) => {
+    const items = typed.map(({ edit: { address, remove, masked, format, secret }, text, live, baseRelease }) =>
+      remove
+        ? { address, remove, expected_revision: live }
+        : masked
+          ? { address, keep: true }
+          : {
+              address,
+              content: text,
+              format,
+              secret,
+              base_release: baseRelease,
+              allow_empty: text.trim() === "" || undefined,
+            },
+    );
+    const isSame =
+      typed.length === change.edits.length &&
+      typed.every(({ edit, text }) => !edit.outdated && (edit.remove || text === edit.content));
+    const mode = getMode(latest); // as the form says
+    if (mode === "edit")
+      return updateChange(change, {
+        ...changedFields(opened, { title, description }),
+        ...(!isSame && { edits: items }),
+      });
+    const body = { title, description, edits: items };
+    if (mode === "new_change") return openChange(body);
+    // Edits that instances read are immutable. A change with the same name takes the place of the gray release.
+    if (change.approvals_needed) return openChange({ ...body, gray_release: change.name });
+    return openChange({ ...body, targeting: { name: change.name } });
+  };
   const save = useMutation({
-    mutationFn: () => {
-      const items = (edits ?? []).map(({ edit, text, live, baseRelease }) => {
-        if (edit.remove) return { address: edit.address, remove: true, expected_revision: live };
-        const content = input.current.get(edit.address)?.() ?? text;
-        const { address, format, secret } = edit;
-        return {
-          address,
-          content,
-          format,
-          secret,
-          base_release: baseRelease,
-          allow_empty: content.trim() === "" || undefined,
-        };
-      });
-      const isSame = items.every((item, index) => {
-        const edit = change.edits[index];
-        return edit?.remove || (item.content === edit?.content && !edit?.outdated);
-      });
-      if (change.state === "open")
-        return updateChange(change, {
-          ...changedFields(opened, { title, description }),
-          ...(!isSame && { edits: items }),
-        });
-      // Edits that instances read are immutable. A change with the same name takes the place of the gray release.
-      if (change.approvals_needed) return openChange({ title, description, edits: items, gray_release: change.name });
-      return openChange({ title, description, edits: items, targeting: { name: change.name } });
+    mutationFn: async () => {
+      const typed = (edits ?? []).map((item) => ({
+        ...item,
+        text: input.current.get(item.edit.address)?.() ?? item.text,
+      }));
+      try {
+        return await send(typed);
+      } catch (error) {
+        if (!isConflict(error)) throw error;
+        const now = await client.fetchQuery({ ...changeQuery(change.number), staleTime: 0 });
+        const hasMoved = now.revision !== change.revision || getMode(now) !== getMode(change);
+        continueFrom(now, typed);
+        if (!hasMoved && error.reason !== "edit_conflict") throw error;
+      }
     },
-    onSuccess: async ({ number }) => {
-      await navigate(changeRoute(number));
+    onSuccess: async (saved) => {
+      if (!saved) return;
+      typedTexts.delete("edit");
+      await navigate(changeRoute(saved.number));
       await client.invalidateQueries({ queryKey: ["changes"] });
       onClose();
     },
   });
 
   return (
-    <Stack gap="md">
+    <Stack gap="md" onInput={markTyped}>
       <TextInput
         label={t("title_field")}
         value={title}
@@ -131,7 +138,7 @@ export function EditForm({ change, onClose }: { change: Change; onClose: () => v
       />
       {started.error && <ErrorAlert error={started.error} onRetry={() => void started.refetch()} />}
       {!started.data && !started.error && <Loader />}
-      {edits?.map(({ edit, text, mergedRelease, conflicts, state }) => (
+      {edits?.map(({ edit, text, merged, conflicts, state }) => (
         <section key={edit.address} aria-label={edit.address}>
           <Group gap="xs" mb={6}>
             <Text size="sm" fw={600} className="mono">
@@ -139,9 +146,11 @@ export function EditForm({ change, onClose }: { change: Change; onClose: () => v
             </Text>
             {edit.remove && <Badge color="caution">{t("deletes")}</Badge>}
           </Group>
-          {mergedRelease > 0 && (
+          {merged !== undefined && (
             <Alert color="yellow" py="xs" mb="xs">
-              {t(conflicts ? "conflicts" : "joined", { version: mergedRelease })}
+              {merged === "change"
+                ? t(conflicts ? "conflicts_change" : "joined_change")
+                : t(conflicts ? "conflicts" : "joined", { version: merged })}
             </Alert>
           )}
           {conflicts && (
@@ -149,13 +158,13 @@ export function EditForm({ change, onClose }: { change: Change; onClose: () => v
               <Suspense fallback={<Loader />}>
                 <ConflictResolver
                   parts={conflicts}
-                  theirs={t("their_release", { version: mergedRelease })}
+                  theirs={merged === "change" ? t("proposed") : t("their_release", { version: merged ?? 0 })}
                   onResolved={(chosen) => setResolved(new Map(resolved).set(state, chosen))}
                 />
               </Suspense>
             </Stack>
           )}
-          {!edit.remove && !conflicts && (
+          {!edit.remove && !edit.masked && !conflicts && (
             <Box
               style={{ border: "1px solid var(--mantine-color-default-border)", borderRadius: 8, overflow: "hidden" }}
             >
@@ -163,7 +172,10 @@ export function EditForm({ change, onClose }: { change: Change; onClose: () => v
                 text={text}
                 format={edit.format ?? "text"}
                 label={t("text_of", { key: edit.address })}
-                onChange={(now) => input.current.set(edit.address, now)}
+                onChange={(now) => {
+                  input.current.set(edit.address, now);
+                  markTyped();
+                }}
                 {...(text.split("\n").length > 24 && { height: "26rem" })}
               />
             </Box>
@@ -171,11 +183,16 @@ export function EditForm({ change, onClose }: { change: Change; onClose: () => v
         </section>
       ))}
       {save.error && <ErrorAlert error={save.error} />}
+      {start.attempt > 0 && !save.error && (
+        <Alert color="yellow" py="xs" role="alert">
+          {t("not_saved_yet")}
+        </Alert>
+      )}
       <Group justify="flex-end">
         <Text size="sm" c="dimmed" mr="auto">
-          {t(change.state === "open" ? "edit_help" : "new_content_help")}
+          {t(`${getMode(latest)}_help`)}
         </Text>
-        <Button variant="default" onClick={onClose}>
+        <Button variant="default" onClick={close}>
           {t("cancel")}
         </Button>
         <Button

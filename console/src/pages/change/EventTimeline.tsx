@@ -1,9 +1,11 @@
 import { Box, Text, Title } from "@mantine/core";
 
 import type { Change, TimelineEvent } from "../../api/changes";
+import { ChangeLink } from "../../components/changes/ChangeLink";
 import { Actor } from "../../components/names";
 import { RelativeTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
+import { localizeTimes } from "../../i18n/time";
 import { messages } from "./messages";
 import { startsThread, CommentText, CommentThread } from "./CommentThread";
 
@@ -12,11 +14,19 @@ const verbs = [
   ...(["wait", "pause", "resume", "stop", "publish", "fail", "roll_back"] as const),
 ];
 
-function Entry({ event }: { event: TimelineEvent }) {
+const setsAudience = ({ action }: TimelineEvent) => action === "start" || action === "step";
+
+function Entry({ change, event }: { change: Change; event: TimelineEvent }) {
   const t = useMessages(messages);
   const { action, text = "" } = event;
   const verb = verbs.find((verb) => verb === action);
-  const isStep = action === "start" || action === "step";
+  const isStep = setsAudience(event);
+  // An event has only the percentage. The labels and addresses are known for the latest.
+  const { labels = [], ip_ranges: ranges = [] } = change.audience ?? {};
+  const some = [...labels, ...ranges].join(", ");
+  const step =
+    event !== change.events?.findLast(setsAudience) ? "event_earlier_step" : some ? "event_step_of" : "event_step";
+  const other = ["roll_back", "wait"].includes(action) && /^\d+$/.test(text) ? Number(text) : 0;
   const isStop = text.startsWith("{") && ["pause", "stop", "fail", "roll_back"].includes(action);
   return (
     <>
@@ -25,17 +35,24 @@ function Entry({ event }: { event: TimelineEvent }) {
           <Actor name={["system", "restore"].includes(event.user) ? "config-center" : event.user} />
         </b>{" "}
         {isStep
-          ? t(Number(text) ? "event_step" : action === "start" ? "event_start" : "event_members", { percent: text })
+          ? t(Number(text) ? step : action === "start" ? "event_start" : "event_members", { percent: text, some })
           : verb
             ? t(`event_${verb}`)
             : action}{" "}
+        {other > 0 && (
+          <>
+            · <ChangeLink number={other} underline="always" />{" "}
+          </>
+        )}
         <Text span size="xs" c="dimmed">
           <RelativeTime at={event.time} />
         </Text>
       </Text>
-      {text && !isStep && !isStop && (
+      {text && !isStep && !isStop && !other && (
         <Box ml="md">
-          <CommentText event={event} />
+          <CommentText
+            event={action === "schedule" || action === "fail" ? { ...event, text: localizeTimes(text) } : event}
+          />
         </Box>
       )}
     </>
@@ -63,7 +80,11 @@ export function EventTimeline({ change }: { change: Change }) {
                 {event.address}
               </Text>
             )}
-            {startsThread(event) ? <CommentThread change={change} first={event} /> : <Entry event={event} />}
+            {startsThread(event) ? (
+              <CommentThread change={change} first={event} />
+            ) : (
+              <Entry change={change} event={event} />
+            )}
           </Box>
         ))}
       </Box>

@@ -8,13 +8,13 @@ import { RelativeTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
 import { messages } from "./messages";
 
-// Why the change was stopped or paused, has failed or was rolled back, and what instances read now.
+// Why the change was stopped or paused, has failed or was rolled back, what it rolls back, and what instances read now.
 export function Outcome({ change }: { change: Change }) {
   const t = useMessages(messages);
   const { formatStatus, formatStop } = useChangeFormatters();
   const { color } = formatStatus(change);
-  const { state, stop, rolled_back_by: rollback } = change;
-  if (!stop && !rollback) return null;
+  const { state, stop, rolled_back_by: rollback, restored_by: restorer, rolls_back: undone = [] } = change;
+  if (!stop && !rollback && undone.length === 0) return null;
   const successor = stop?.superseded_by || rollback;
   const notes = [
     stop?.text_hidden && t("text_hidden"),
@@ -48,12 +48,12 @@ export function Outcome({ change }: { change: Change }) {
             {stop.instances.length < (stop.instance_count ?? 0) && ", …"}
           </Text>
         )}
-        <Text size="sm" component="div">
+        <Text size="sm" component="div" hidden={notes.length === 0}>
           {notes.map((note, index) => (
             <div key={index}>{note}</div>
           ))}
         </Text>
-        <Text size="sm">
+        <Text size="sm" hidden={!stop && !successor}>
           {stop && <RelativeTime at={stop.time} />}
           {stop && Boolean(successor) && " · "}
           {successor ? (
@@ -62,6 +62,20 @@ export function Outcome({ change }: { change: Change }) {
             </ChangeLink>
           ) : null}
         </Text>
+        {restorer && (
+          <Text size="sm" fw={600}>
+            <ChangeLink number={restorer} underline="always">
+              {t("restored_by", { number: restorer })}
+            </ChangeLink>
+          </Text>
+        )}
+        {undone.map((number) => (
+          <Text key={number} size="sm">
+            <ChangeLink number={number} underline="always">
+              {t("rolls_back", { number })}
+            </ChangeLink>
+          </Text>
+        ))}
       </Stack>
     </Alert>
   );

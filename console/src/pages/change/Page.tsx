@@ -1,8 +1,8 @@
 // The permanent page of a change: its outcome and deployment, its diff, and then what the user can do.
-import { useRef, useState } from "react";
+import { use, useRef, useState } from "react";
 import { Alert, Badge, Button, Group, Loader, Stack, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
-import { getRouteApi } from "@tanstack/react-router";
+import { getRouteApi, useBlocker } from "@tanstack/react-router";
 
 import { changeQuery, isActive, type Change } from "../../api/changes";
 import { api, unwrap } from "../../api/client";
@@ -27,14 +27,20 @@ import { EventTimeline } from "./EventTimeline";
 import { Outcome } from "./Outcome";
 import { Progress } from "./Progress";
 import { messages } from "./messages";
+import { TypedTexts } from "./typedTexts";
 
 const route = getRouteApi("/changes/$number");
 
 function Details({ change }: { change: Change }) {
   const t = useMessages(messages);
   const title = useChangeFormatters().formatTitle(change);
-  // As it was when editing began: what is typed must not replace newer contents, which the user has not seen.
-  const [edited, setEdited] = useState<Change>();
+  const [isEditing, setEditing] = useState(false);
+  const typedTexts = use(TypedTexts);
+  useBlocker({
+    shouldBlockFn: ({ current, next }) =>
+      typedTexts.size > 0 && current.pathname !== next.pathname && !window.confirm(t("leave_question")),
+    enableBeforeUnload: () => typedTexts.size > 0,
+  });
   const [rendered, setRendered] = useState<ReadonlySet<string>>(new Set()); // the configs whose differences are drawn
   const markRendered = (key: string) => setRendered((all) => (all.has(key) ? all : new Set(all).add(key)));
   const actions = useRef<HTMLDivElement>(null);
@@ -67,7 +73,7 @@ function Details({ change }: { change: Change }) {
         </Group>
       }
       actions={
-        !edited &&
+        !isEditing &&
         isActive(change) &&
         edits.length > 1 && (
           <Button variant="default" onClick={() => actions.current?.scrollIntoView()}>
@@ -76,8 +82,8 @@ function Details({ change }: { change: Change }) {
         )
       }
     >
-      {edited ? (
-        <EditForm change={edited} onClose={() => setEdited(undefined)} />
+      {isEditing ? (
+        <EditForm change={change} onClose={() => setEditing(false)} />
       ) : (
         <Stack gap="lg">
           <Outcome change={change} />
@@ -108,12 +114,21 @@ function Details({ change }: { change: Change }) {
             ref={actions}
             change={change}
             isShown={edits.every(({ address, masked }) => masked || rendered.has(address))}
-            onEdit={() => setEdited(change)}
+            onEdit={() => setEditing(true)}
           />
           <EventTimeline change={change} />
         </Stack>
       )}
     </Frame>
+  );
+}
+
+function DetailsWithTexts({ change }: { change: Change }) {
+  const [typedTexts] = useState(() => new Map<string, string>());
+  return (
+    <TypedTexts value={typedTexts}>
+      <Details change={change} />
+    </TypedTexts>
   );
 }
 
@@ -138,7 +153,7 @@ export default function Page() {
   const title = useChangeFormatters().formatNumber(number);
   const { data, error, refetch } = useQuery(changeQuery(number));
   const change = useLatestReports(data);
-  if (change) return <Details key={number} change={change} />;
+  if (change) return <DetailsWithTexts key={number} change={change} />;
   return (
     <Frame documentTitle={title} title={title} breadcrumbs={[{ label: t("title"), to: "/" }]}>
       {error ? <ErrorAlert error={error} onRetry={() => void refetch()} /> : <Loader />}

@@ -41,12 +41,13 @@ export function PublishDialog({ change: latest, action, onClose }: Props) {
   );
   // The node gives such a change to the instances of that gray release.
   const grayRelease = state === "open" && !change.publisher ? change.name : undefined;
+  const leftOut = [...new Set(latest.edits.flatMap(({ summary }) => summary?.overlays ?? []))];
   const isEmergency = Boolean(refusal && emergency) && !isLater;
 
   const publish = useMutation({
     mutationFn: () => {
       const why = isEmergency ? reason : undefined;
-      if (action === "resume") return controlChange(change, action, why);
+      if (action === "resume") return controlChange(change, action, { emergency: why });
       const publish_at = isLater ? new Date(at).toISOString() : undefined;
       const body = action === "target" ? { targeting: targeting.request } : { publish_at };
       return publishChange(change, { ...body, force: force || undefined }, why);
@@ -89,7 +90,11 @@ export function PublishDialog({ change: latest, action, onClose }: Props) {
                 ? t("will_wait")
                 : route === "steps" && steps
                   ? tStatus("rolls_out_in_steps", { env, plan: formatPlan(steps) })
-                  : t(route === "steps" ? "will_take_steps" : "will_publish", { env })}
+                  : t(
+                      route === "steps" ? "will_take_steps" : leftOut.length > 0 ? "will_publish_most" : "will_publish",
+                      { env },
+                    )}
+            {leftOut.length > 0 && ` ${t("leaves_out", { numbers: leftOut.map((number) => `#${number}`).join(", ") })}`}
           </Text>
         )}
         {refusal && (
@@ -119,7 +124,13 @@ export function PublishDialog({ change: latest, action, onClose }: Props) {
             loading={publish.isPending}
             disabled={Boolean(refusal) && !isEmergency && !isLater}
           >
-            {isEmergency ? t("emergency") : action === "target" && state !== "open" ? t("save") : title}
+            {isEmergency
+              ? t("emergency")
+              : isLater
+                ? t("schedule")
+                : action === "target" && state !== "open"
+                  ? t("save")
+                  : title}
           </Button>
         </Group>
       </Stack>

@@ -16,6 +16,7 @@ export function useFormatRefusal({ approvals_missing: count = 0, author, edits, 
   ];
   return (refusal: NonNullable<Action["refusal"]>) => {
     if (refusal.reason === "change_action_needs_reviewer") return t(writers.includes(user) ? "own" : "own_key");
+    if (refusal.reason === "change_action_needs_publisher") return t("needs_publisher");
     const { author: other = "", keys = [] }: { author?: string; keys?: string[] } = refusal.details ?? {};
     if (refusal.reason === "edit_conflict" && keys.length > 0)
       return t("edit_conflict_keys", { author: other, keys: keys.join(", ") });

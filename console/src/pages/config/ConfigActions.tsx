@@ -32,6 +32,7 @@ interface Props {
   address: ConfigAddress;
   latest: Release | null;
   buffer: EditorBuffer;
+  hasOtherFormat: boolean; // than the published release
   canEdit: boolean;
   canPublish: boolean;
   panels: ReturnType<typeof usePanel>;
@@ -39,7 +40,16 @@ interface Props {
 }
 
 // The toolbar of a config. Its buttons have the same order as in Apollo's portal.
-export function ConfigActions({ address, latest, buffer, canEdit, canPublish, panels, setSecret }: Props) {
+export function ConfigActions({
+  address,
+  latest,
+  buffer,
+  hasOtherFormat,
+  canEdit,
+  canPublish,
+  panels,
+  setSecret,
+}: Props) {
   const t = useMessages(messages);
   const isRollingOut = useActiveChanges(address).some((change) => isInProgress(change) && isRollout(change));
   const can = useCan();
@@ -47,7 +57,7 @@ export function ConfigActions({ address, latest, buffer, canEdit, canPublish, pa
   const { env, app, cluster, name } = address;
   const isLive = latest !== null && !latest.deleted;
   const { isBlocked } = usePublishRules()(env, qualifiedConfigName(address));
-  const isSame = isLive ? !buffer.isUnsaved && !buffer.draft : buffer.text.trim() === "";
+  const isSame = isLive ? !buffer.isUnsaved && !buffer.draft && !hasOtherFormat : buffer.text.trim() === "";
   const promote = usePromote(address);
   const [isMakingPlain, setMakingPlain] = useState(false);
 

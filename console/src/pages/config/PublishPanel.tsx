@@ -71,7 +71,8 @@ export function PublishPanel({
   const { origin, draft } = buffer;
   const { env } = address;
   const hasSteps = usePublishRules()(env, qualifiedConfigName(address)).steps !== undefined;
-  const isSame = origin.exists && buffer.text === origin.text;
+  const oldFormat = latest && !latest.deleted && latest.format !== format ? latest.format : undefined;
+  const isSame = origin.exists && buffer.text === origin.text && !oldFormat;
   const isBlocked = hasErrors || isSame || isOutdated;
   // The draft, if it has this text and the chosen format.
   const savedAs = (text: string) => (draft?.text === text && draft.format === format ? draft : null);
@@ -154,6 +155,11 @@ export function PublishPanel({
         </Alert>
       )}
       {mode !== "emergency" && <StepsNotice environments={[env]} apps={[qualifiedConfigName(address)]} />}
+      {oldFormat && (
+        <Alert color="caution" py="xs">
+          {t("format_changes", { before: oldFormat, after: format })}
+        </Alert>
+      )}
       <ProblemList problems={problems} onSelect={(at) => buffer.editor.current?.goTo(at.line ?? 1, at.column)} />
       {isSame ? (
         <Text size="sm">{t("same_as_live")}</Text>

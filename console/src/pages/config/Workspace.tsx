@@ -158,6 +158,7 @@ export function Workspace({ address, latest, opened }: Props) {
           address={address}
           latest={latest}
           buffer={buffer}
+          hasOtherFormat={format !== liveFormat && !isHidden}
           canEdit={canEdit}
           canPublish={canPublish}
           panels={panels}
@@ -234,7 +235,7 @@ export function Workspace({ address, latest, opened }: Props) {
               buffer={buffer}
               saved={saved}
               format={format}
-              onFormatChange={canEdit ? setFormat : undefined}
+              onFormatChange={canEdit && !isHidden ? setFormat : undefined}
               onSave={canEdit ? handleSave : undefined}
               onDiscard={discard}
             />
@@ -272,6 +273,7 @@ export function Workspace({ address, latest, opened }: Props) {
           <EncryptDialog
             address={address}
             buffer={buffer}
+            format={format}
             target={encryptTarget}
             onClose={() => setEncryptTarget(undefined)}
           />

@@ -1,9 +1,9 @@
 import { Badge, Group, Stack, Text } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { configScope, parseAddress } from "../../api/address";
-import { useCan } from "../../api/authorization";
-import { hasFailed, isFailing, isInProgress, isReplaced, type Change } from "../../api/changes";
+import { parseAddress } from "../../api/address";
+import { canRollBack, hasFailed, isFailing, isInProgress, isReplaced, type Change } from "../../api/changes";
+import { formatError } from "../../api/errors";
 import { rollBackUnattended } from "../../api/rollback";
 import { ApplicationName } from "../../components/ApplicationName";
 import { Adoption } from "../../components/changes/Adoption";
@@ -14,7 +14,7 @@ import { KeyChanges } from "../../components/KeyChanges";
 import { AnchorLink, ConfigLink } from "../../components/links";
 import { formatActor } from "../../components/names";
 import { notifySuccess } from "../../components/notify";
-import { RelativeTime } from "../../components/RelativeTime";
+import { formatDateTime, RelativeTime } from "../../components/RelativeTime";
 import { ReleaseSource } from "../../components/ReleaseSource";
 import { useMessages } from "../../i18n";
 import { RollbackButton } from "../../rollback/RollbackButton";
@@ -57,13 +57,17 @@ function RollBack({ change, onRollBack }: Props) {
 
 export function ChangeRow({ change, onRollBack }: Props) {
   const t = useMessages(messages);
-  const can = useCan();
   const { formatTitle, formatNumber, formatStop } = useChangeFormatters();
   const { number, state, kind, author, application: app, edits, edit_count: count, stop } = change;
   const only = count === 1 && edits[0] && parseAddress(edits[0].address);
   const summaries = edits.flatMap(({ summary }) => summary ?? []);
-  const canRollBack =
-    state === "published" && edits.every(({ address }) => can("edit_draft", configScope(parseAddress(address))));
+  const isOutdated = state === "open" && edits.some(({ outdated }) => outdated);
+  const links = [
+    ...(change.rolls_back ?? []).map((other) => ["rolls_back", other] as const),
+    ...(["rolled_back_by", "restored_by"] as const).flatMap((name) =>
+      change[name] ? [[name, change[name]] as const] : [],
+    ),
+  ];
   return (
     <li className={classes.change} data-harmful={isFailing(change) || undefined} aria-label={formatNumber(number)}>
       <div className={classes.status}>
@@ -115,6 +119,21 @@ export function ChangeRow({ change, onRollBack }: Props) {
             {t("keys_of_first", { count: summaries.length })}
           </Text>
         )}
+        {change.publish_at && <span>{t("scheduled", { time: formatDateTime(new Date(change.publish_at)) })}</span>}
+        {(isOutdated || change.problem_error) && (
+          <Text inherit c="dimmed">
+            {isOutdated ? t("outdated") : formatError(change.problem_error)}
+          </Text>
+        )}
+        {links.length > 0 && (
+          <Group gap="2px 12px">
+            {links.map(([name, other]) => (
+              <ChangeLink key={name + other} number={other} py={2}>
+                {t(name, { number: other })}
+              </ChangeLink>
+            ))}
+          </Group>
+        )}
         {stop && (
           <Text inherit c={hasFailed(change) && !isReplaced(change) ? "failure" : "dimmed"}>
             {formatStop(change)}
@@ -126,7 +145,8 @@ export function ChangeRow({ change, onRollBack }: Props) {
           ? t("replaced")
           : (state === "published" || isInProgress(change)) && <Adoption change={change} />}
       </Text>
-      {canRollBack && <RollBack change={change} onRollBack={onRollBack} />}
+      {/* A rollback takes the place of the row that was just clicked. Only its own page offers to undo it. */}
+      {canRollBack(change) && kind !== "rollback" && <RollBack change={change} onRollBack={onRollBack} />}
     </li>
   );
 }

@@ -37,6 +37,11 @@ export const messages = defineMessages("start", {
     rollback: "rollback",
     restore: "restore",
     import: "import",
+    scheduled: "Scheduled for {{time}}",
+    outdated: "It cannot be merged with a newer release. Its author must edit it.",
+    rolls_back: "Rolls back #{{number}}",
+    rolled_back_by: "Rolled back by #{{number}}",
+    restored_by: "Live again through #{{number}}",
   },
   zh: {
     title: "变更",
@@ -72,5 +77,10 @@ export const messages = defineMessages("start", {
     rollback: "回滚",
     restore: "从备份恢复",
     import: "导入",
+    scheduled: "将于 {{time}} 发布",
+    outdated: "无法与更新的版本合并，需要作者编辑。",
+    rolls_back: "回滚了 #{{number}}",
+    rolled_back_by: "已由 #{{number}} 回滚",
+    restored_by: "已由 #{{number}} 恢复生效",
   },
 });

@@ -7,6 +7,8 @@ import {
   isComplete,
   isUnhealthy,
   configAddresses,
+  narrowInstance,
+  runningChanges,
   useInstances,
   type Instance,
 } from "../../api/instances";
@@ -26,12 +28,16 @@ const configNames = (instance: Instance) => configAddresses(instance).map((addre
 function Summary({ instances, isAll }: { instances: readonly Instance[]; isAll: boolean }) {
   const t = useMessages(messages);
   const outdated = instances.filter(({ behind }) => behind).length;
+  const inProgress = instances.filter((instance) => runningChanges(instance).length > 0).length;
   return (
     <Group gap="xs" role="status">
       {t("count", { count: instances.length })}
       <StateSummary counts={countStates(instances)} />
       {outdated > 0 && <Badge color="caution">{t("outdated", { number: outdated })}</Badge>}
-      {outdated === 0 && isAll && !instances.some(isUnhealthy) && <Badge color="teal">{t("all_newest")}</Badge>}
+      {inProgress > 0 && <Badge color="violet">{t("in_progress", { count: inProgress })}</Badge>}
+      {outdated + inProgress === 0 && isAll && !instances.some(isUnhealthy) && (
+        <Badge color="teal">{t("all_newest")}</Badge>
+      )}
     </Group>
   );
 }
@@ -44,7 +50,9 @@ export default function InstancesPage() {
     void navigate({ search: (previous) => ({ ...previous, ...change }), replace: true });
   const { data, error, refetch } = useInstances({ environment, application });
 
-  const matching = (data?.items ?? []).filter((instance) => !config || configNames(instance).includes(config));
+  const matching = (data?.items ?? []).flatMap((instance) =>
+    config ? (narrowInstance(instance, (address) => parseAddress(address).name === config) ?? []) : instance,
+  );
   const isAll = data !== undefined && !error && isComplete(data);
   const visible = only ? matching.filter(({ behind }) => behind) : matching;
   const names = [...new Set([...(data?.items ?? []).flatMap(configNames), ...(config ? [config] : [])])].sort();

@@ -10,7 +10,9 @@ export const messages = defineMessages("instances", {
     all_newest: "all up to date",
     outdated: "{{number}} outdated",
     only: "Outdated only",
-    none_outdated: "All instances have the latest release",
+    none_outdated: "No instance is outdated",
+    in_progress_one: "{{count}} runs a change in progress",
+    in_progress_other: "{{count}} run a change in progress",
     show_all: "Show all",
   },
   zh: {
@@ -21,7 +23,8 @@ export const messages = defineMessages("instances", {
     all_newest: "均为最新版本",
     outdated: "{{number}} 个使用旧版本",
     only: "仅显示旧版本",
-    none_outdated: "所有实例均为最新版本",
+    none_outdated: "没有使用旧版本的实例",
+    in_progress_other: "{{count}} 个使用进行中的变更",
     show_all: "显示全部",
   },
 });

@@ -1,5 +1,5 @@
 import { useState, type FormEvent } from "react";
-import { Button, Group, Modal, Stack, Text, Textarea } from "@mantine/core";
+import { Alert, Button, Group, Modal, Stack, Text, Textarea } from "@mantine/core";
 import { useMutation } from "@tanstack/react-query";
 import { IconEye } from "@tabler/icons-react";
 
@@ -8,6 +8,7 @@ import { useCan } from "../../../api/authorization";
 import { isEncrypted, encryptValue, decryptValue } from "../../../api/encryption";
 import { ErrorAlert } from "../../../components/ErrorAlert";
 import { notifyWarning } from "../../../components/notify";
+import type { Format } from "../../../editor/types";
 import { useMessages } from "../../../i18n";
 import type { EditorBuffer } from "../useBuffer";
 import type { ValueTarget } from "./target";
@@ -16,12 +17,13 @@ import { messages } from "./messages";
 interface Props {
   address: ConfigAddress;
   buffer: EditorBuffer;
+  format: Format;
   target: ValueTarget;
   onClose: () => void;
 }
 
 // Encrypts a value, or reveals and replaces an encrypted one. The plain text stays in this dialog.
-export default function EncryptDialog({ address, buffer, target, onClose }: Props) {
+export default function EncryptDialog({ address, buffer, format, target, onClose }: Props) {
   const t = useMessages(messages);
   const can = useCan();
   const scope = configScope(address);
@@ -47,6 +49,7 @@ export default function EncryptDialog({ address, buffer, target, onClose }: Prop
     event.preventDefault();
     encrypt.mutate();
   };
+  const references = format === "env" && value !== decrypt.data ? value.match(/\$(\{[^}]+\}|[A-Za-z_]\w*)/g) : null;
   const error = encrypt.error ?? decrypt.error;
   return (
     <Modal opened onClose={onClose} title={t(wasEncrypted ? "encrypted_title" : "encrypt_this")}>
@@ -70,6 +73,11 @@ export default function EncryptDialog({ address, buffer, target, onClose }: Prop
           <Text size="sm" c="dimmed">
             {wasEncrypted ? canReveal && t("reveal_audited") : t("history_keeps")}
           </Text>
+          {references && (
+            <Alert color="caution" py="xs" role="status">
+              {t("references", { names: [...new Set(references)].join(", ") })}
+            </Alert>
+          )}
           {error && <ErrorAlert error={error} />}
           <Group gap="xs" justify="flex-end">
             {canReveal && !decrypt.isSuccess && (

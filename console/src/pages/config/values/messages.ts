@@ -13,6 +13,8 @@ export const messages = defineMessages("values", {
     about:
       "Only {{app}} in {{env}} can decrypt the value. Its instances receive it in clear text; users need permission to view secrets.",
     history_keeps: "Earlier releases get it encrypted too. If others may have read it, replace it with a new one.",
+    references:
+      "References are not expanded in an encrypted value: programs will get {{names}} as plain text. If that is a reference, enter the whole value instead.",
     value: "Value",
     new_value: "New value",
     reveal: "Reveal",
@@ -34,6 +36,7 @@ export const messages = defineMessages("values", {
     encrypted_title: "已加密的值",
     about: "此值只能在 {{env}} 环境的 {{app}} 中解密。它的实例会得到明文；用户需要有查看机密的权限。",
     history_keeps: "之前的版本中该值也会被加密。如果可能已被他人看到，请更换为新值。",
+    references: "加密的值中不会展开引用：程序得到的是 {{names}} 这段文字本身。如果它是引用，请改为填写完整的值。",
     value: "值",
     new_value: "新的值",
     reveal: "显示明文",
