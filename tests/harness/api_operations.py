@@ -272,6 +272,7 @@ SAMPLE_REQUESTS = {
     ("POST", f"/v1/releases/{NAME}"): Operation(
         "/v1/releases/" + CONFIG, query={"rollback": "1"}, prepare=publish, absent="/v1/releases/" + ABSENT
     ),
+    ("GET", "/v1/outcome"): Operation("/v1/outcome", query={"idempotency_key": "unused"}),
     ("GET", "/v1/revisions"): Operation("/v1/revisions"),
     ("GET", "/v1/revisions/{revision}"): Operation(
         "/v1/revisions/{prepared}", prepare=publish_revision, absent="/v1/revisions/1000000"

@@ -232,6 +232,19 @@ def test_client_reads_its_own_publish_on_every_connection(node, admin, address):
 # --- repeating ---
 
 
+def test_outcome_of_a_request_can_be_read_by_its_author(admin, make_user, address):
+    def is_applied(client, key):
+        return client.get("/v1/outcome", query={"idempotency_key": key}, expect=200).json()["applied"]
+
+    accepted, refused = str(uuid.uuid4()), str(uuid.uuid4())
+    assert not is_applied(admin, accepted)
+    admin.put(config_path(address), b"a: 1\n", headers={"Idempotency-Key": accepted}, expect=201)
+    admin.put(config_path(address), b"a: 2\n", headers={"Idempotency-Key": refused, "If-Match": '"1"'}, expect=412)
+    assert is_applied(admin, accepted)
+    assert not is_applied(admin, refused)
+    assert not is_applied(make_user("viewer"), accepted)
+
+
 def test_repeated_request_returns_the_first_result(admin, address):
     headers = {"Idempotency-Key": f"test.{uuid.uuid4()}"}
     first = admin.put(config_path(address), b"a: 1\n", headers=headers)

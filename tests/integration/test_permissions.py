@@ -80,6 +80,7 @@ PERMISSIONS = {
     ("POST", "/v1/changes/audience"): READERS,
     ("GET", "/v1/releases/{env}/{app}/{cluster}/{name}"): READERS,
     ("POST", "/v1/releases/{env}/{app}/{cluster}/{name}"): PUBLISHERS,
+    ("GET", "/v1/outcome"): LOGGED_IN,
     ("GET", "/v1/revisions"): LOGGED_IN,
     ("GET", "/v1/revisions/{revision}"): READERS_SOMEWHERE,
     ("POST", "/v1/revisions/{revision}/rollback"): PUBLISHERS,

@@ -2,6 +2,8 @@
 
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from harness.changes import open_change, publish, read, review, start_gray
 from harness.client import config_path, log_in, releases_path
 from harness.errors import has_reason
@@ -117,6 +119,21 @@ def test_shows_nothing_that_the_caller_may_not_read(admin, make_user, app):
     publisher.post("/v1/rollback", query=target | {"title": "Back"}, expect=403)
     publisher.post("/v1/rollback", query=target, expect=200)
     assert content(publisher, secret) == b"***"
+
+
+@pytest.mark.parametrize("secret", ["false", "true"])
+def test_a_review_of_the_same_rollback_is_requested_once(admin, app, secret):
+    address = f"dev/{app}/default/a.yaml"
+
+    def request_review(release):
+        query = {"scope": address, "release": release, "title": "Back"}
+        return admin.post("/v1/rollback", query=query, expect=202).json()["changes"][0]["number"]
+
+    for value in range(3):
+        admin.put(f"/v1/configs/{address}", f"a: {value}\n".encode(), query={"secret": secret})
+    first = request_review(1)
+    assert request_review(1) == first
+    assert request_review(2) != first
 
 
 def test_goes_back_to_a_time_in_one_revision(admin, cli, app):

@@ -182,6 +182,20 @@ RecordDescriptor describe(TypeTag<WatchRevisionsResponse> tag) {
                                                "that the caller may not read. Absent: anything may have changed"));
 }
 
+RecordDescriptor describe(TypeTag<ReadOutcomeRequest> tag) {
+  return make_descriptor(tag, {},
+                         query_param<&ReadOutcomeRequest::idempotency_key>(
+                             "idempotency_key", "The Idempotency-Key of the request", R"("deploy-17")")
+                             .required());
+}
+
+RecordDescriptor describe(TypeTag<RequestOutcome> tag) {
+  return make_descriptor(
+      tag, {.name = "RequestOutcome", .example = R"({"applied": true})"},
+      member<&RequestOutcome::is_applied>(
+          "applied", "False if the request was refused, has not arrived, or its idempotency key is no longer kept"));
+}
+
 RecordDescriptor describe(TypeTag<ReadRevisionRequest> tag) {
   return make_descriptor(tag, {}, revision_path_param<&ReadRevisionRequest::revision>());
 }

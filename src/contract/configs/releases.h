@@ -89,6 +89,16 @@ struct WatchRevisionsResponse {
 };
 RecordDescriptor describe(TypeTag<WatchRevisionsResponse>);
 
+struct ReadOutcomeRequest {
+  std::string idempotency_key{};
+};
+RecordDescriptor describe(TypeTag<ReadOutcomeRequest>);
+
+struct RequestOutcome {
+  bool is_applied = false;
+};
+RecordDescriptor describe(TypeTag<RequestOutcome>);
+
 struct ReadRevisionRequest {
   Revision revision = 0;
 };
@@ -164,6 +174,15 @@ inline constexpr Operation<WatchRevisionsRequest, WatchRevisionsResponse> kWatch
      .responses = {{{200,
                      "The latest revision of this node, as soon as it is newer than after, also for changes of drafts, "
                      "users and access keys. On timeout: the value of after"}}},
+     .excluded_statuses = {403}}};
+
+inline constexpr Operation<ReadOutcomeRequest, RequestOutcome> kReadOutcome{
+    {.path = "/v1/outcome",
+     .id = "readOutcome",
+     .tag = "Releases",
+     .summary = "Find out whether a request of your own took effect, without repeating it",
+     .description = "Imports and promotions can make several commits, and are not found.",
+     .responses = {{{200, "The outcome, as the leader knows it"}}},
      .excluded_statuses = {403}}};
 
 inline constexpr Operation<ReadRevisionRequest, RevisionChanges> kReadRevision{

@@ -4,7 +4,9 @@
 #include <utility>
 #include <vector>
 
+#include "server/service/access/login.h"
 #include "server/service/authorization.h"
+#include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/errors.h"
 #include "server/service/history/rollback.h"
 #include "server/service/run_on_worker.h"
@@ -36,6 +38,17 @@ Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& servic
   for (const state::ConfigChange& change : changes)
     response.changes.push_back({change.release, change.previous_release_number});
   co_return response;
+}
+
+Task<Result<contract::RequestOutcome>> read_request_outcome(ServiceContext& services, const RequestContext& ctx,
+                                                            contract::ReadOutcomeRequest request) {
+  CO_TRYV(require_login(services, ctx, AuditAction::revision_read));
+  CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
+  const std::string actor = ctx.caller->name;
+  CO_TRY(const bool is_applied,
+         co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::is_request_applied, actor,
+                              request.idempotency_key));
+  co_return contract::RequestOutcome{.is_applied = is_applied};
 }
 
 Task<Result<PublishResult>> roll_back_revision(ServiceContext& services, const RequestContext& ctx,

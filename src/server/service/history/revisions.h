@@ -22,6 +22,11 @@ Task<Result<std::vector<state::ConfigChange>>> list_revision_changes(ServiceCont
 Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& services, const RequestContext& ctx,
                                                           contract::ReadRevisionRequest request);
 
+// Tells whether the caller's own request with this idempotency key took effect. Fails if this node cannot catch up with
+// the leader.
+Task<Result<contract::RequestOutcome>> read_request_outcome(ServiceContext& services, const RequestContext& ctx,
+                                                            contract::ReadOutcomeRequest request);
+
 // Atomically restores each config that the commit changed, by publishing its previous release or deleting it. Fails
 // with conflict if one has changed since, unless the request is forced.
 Task<Result<PublishResult>> roll_back_revision(ServiceContext& services, const RequestContext& ctx,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "store/proto/command.pb.h"
 #include "store/state/apply/apply.h"
 #include "store/state/queries/errors.h"
 #include "store/state/queries/queries_impl.h"
@@ -36,6 +37,15 @@ Queries Queries::with_deadline(Deadline deadline) const {
 
 Result<std::string> Queries::dry_run_command(std::string_view encoded_command) const {
   return query([&](Database& db) { return state::dry_run_command(db, encoded_command); });
+}
+
+Result<bool> Queries::is_request_applied(const std::string& actor, const std::string& idempotency_key) const {
+  return query([&](Database& db) -> Result<bool> {
+    RowCursor rows = db.query("SELECT outcome FROM answered WHERE request_id = ? AND actor = ? ORDER BY sequence DESC",
+                              idempotency_key, actor);
+    log::Outcome outcome;
+    return rows.next() && outcome.ParseFromString(std::string(rows.get_string_view(0))) && outcome.code() == 0;
+  });
 }
 
 }  // namespace cc::state
