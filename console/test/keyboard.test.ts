@@ -49,7 +49,7 @@ async function logIn(name: string): Promise<Page> {
   return page;
 }
 
-// Finds the key, replaces its value, and leaves the editor.
+// Finds the key and replaces its value.
 async function editSize(page: Page, size: number) {
   await page.keyboard.press("Control+k");
   await waitForFocus(page.getByRole("combobox", { name: "Search and commands" }));
@@ -57,7 +57,7 @@ async function editSize(page: Page, size: number) {
   await page.keyboard.press("Enter");
   await waitForFocus(page.locator(".cm-content"));
   await page.keyboard.type(String(size));
-  await page.keyboard.press("Escape"); // Otherwise Tab indents.
+  await page.keyboard.press("Control+m"); // Tab now leaves the editor. Escape does that for only two seconds.
 }
 
 test("by keyboard alone: log in, find, edit, publish, roll back, request a review, approve", async () => {
