@@ -20,6 +20,27 @@ std::string AuditFilter::change_target_prefix() const {
   return target.substr(0, target.find('/', target.find('/') + 1)) + "/#";
 }
 
+namespace {
+
+bool matches_audit_target(const AuditFilter& filter, const AuditRecord& record) {
+  const std::string& target = filter.target;
+  if (!target.empty() && (record.target == target || record.target.starts_with(filter.target_prefix()))) return true;
+  const AuditSubjects& wanted = filter.subjects;
+  if (!wanted.applications.empty() || !wanted.users.empty() || !wanted.teams.empty()) {
+    const AuditSubjects found = find_audit_subjects(record);
+    const auto has_any = [](const std::set<std::string>& names, const std::set<std::string>& among) {
+      return std::ranges::any_of(names, [&](const std::string& name) { return among.contains(name); });
+    };
+    return has_any(found.applications, wanted.applications) || has_any(found.users, wanted.users) ||
+           has_any(found.teams, wanted.teams);
+  }
+  if (target.empty()) return true;
+  const std::string changes = record.action.starts_with("change.") ? filter.change_target_prefix() : "";
+  return !changes.empty() && record.target.starts_with(changes) && record.after_json.contains('"' + target + '"');
+}
+
+}  // namespace
+
 bool AuditFilter::matches(const AuditRecord& record) const {
   const auto field_matches = [](const std::string& expected, const std::string& actual) {
     return expected.empty() || expected == actual;
@@ -31,9 +52,7 @@ bool AuditFilter::matches(const AuditRecord& record) const {
   if ((emergencies_only && !is_emergency_change(record)) || (config_changes_only && !is_config_change(record)) ||
       (team_changes_only && !is_team_change(record)))
     return false;
-  if (field_matches(target, record.target) || record.target.starts_with(target_prefix())) return true;
-  const std::string changes = record.action.starts_with("change.") ? change_target_prefix() : "";
-  return !changes.empty() && record.target.starts_with(changes) && record.after_json.contains('"' + target + '"');
+  return matches_audit_target(*this, record) && (!accepts || accepts(record));
 }
 
 bool is_emergency_change(const AuditRecord& record) {

@@ -1,10 +1,12 @@
 // A filter over audit records. A record must satisfy every condition that is set.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
 #include "base/clock.h"
+#include "model/audit_subjects.h"
 #include "model/types.h"
 
 namespace cc {
@@ -16,6 +18,11 @@ struct AuditFilter {
   bool config_changes_only = false;  // Includes the start, the steps and the end of changes in progress.
   bool team_changes_only = false;    // Matches the "team.*" actions.
   bool includes_changes = false;     // If `target` is a config, also matches the records of the changes that edit it.
+  // Only what concerns this team or its applications. The service turns it into the next two members.
+  std::string team{};
+  // Widens `target` to the records that concern any of these. If there are some but no target, only those match.
+  AuditSubjects subjects{};
+  std::function<bool(const AuditRecord&)> accepts{};  // A further condition, or null. Any thread may call it.
 
   // Returns the prefix shared by all targets under `target`. "dev/shop" becomes "dev/shop/", which excludes dev/shop2.
   // A partial config name such as "dev/shop/default/app" is used as it is.

@@ -141,10 +141,19 @@ def test_each_team_can_stop_a_gray_release_of_both_but_not_widen_it(
     assert read(admin, both)["state"] == "stopped"
 
 
-def test_a_team_reads_its_own_records_and_not_those_of_a_namesake(make_user, shop, travel, require):
+def test_a_team_reads_its_own_records_and_not_those_of_a_namesake(admin, make_user, shop, travel, require):
     require(shop, approvals=1)
     auditor = make_user("auditor", team=shop)
-    assert [record["action"] for record in auditor.items("/v1/audit", target=shop)] == ["team.rules", "team.create"]
+    namesake = admin.put(f"/v1/users/{shop}", {"password": "correct horse battery"}, expect=201).json()["name"]
+    assert admin.items("/v1/audit", target=namesake)[0]["action"] == "user.create"
+    assert [record["action"] for record in auditor.items("/v1/audit", target=shop)] == [
+        "grant.add",
+        "team.rules",
+        "config.publish",
+        "cluster.create",
+        "application.create",
+        "team.create",
+    ]
     auditor.get("/v1/audit", query={"target": travel}, expect=403)
 
 

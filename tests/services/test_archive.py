@@ -548,6 +548,21 @@ def test_the_archived_records_of_an_application_include_its_changes(make_archivi
         assert [record["target"] for record in records] == ["dev/shop/#1"]
     assert admin.items("/v1/audit", target="dev/shop/default/b.yaml") == []
 
+    admin.put("/v1/teams/sales", {}, expect=201)
+    admin.put("/v1/applications/shop", {"team": "sales"}, expect=200)
+    admin.put("/v1/users/mei", {"password": "correct horse battery"}, expect=201)
+    admin.post("/v1/teams/sales/members", {"user": "mei"}, expect=(200, 201))
+    wait_until_archived(admin)
+    of_shop = ["application.update", "change.open", "application.create"]
+    for query, actions in (
+        ({"target": "shop"}, of_shop),
+        ({"target": "mei"}, ["team.add_member", "user.create"]),
+        ({"team": "sales"}, ["team.add_member", of_shop[0], "team.create", *of_shop[1:]]),
+        ({"team": "sales", "target": "dev"}, ["change.open"]),
+    ):
+        assert admin.get("/v1/audit", query=query, expect=200).headers["X-Config-Source"] == "primary"
+        assert [record["action"] for record in admin.items("/v1/audit", limit=1, **query)] == actions
+
 
 def test_readers_of_the_audit_log_do_not_delay_a_new_month(make_archiving_node):
     """Such as a backup, which reads for a long time. Nor does the new partition delay other readers."""

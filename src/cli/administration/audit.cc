@@ -13,6 +13,7 @@
 #include "cli/configs/time_option.h"
 #include "cli/i18n.h"
 #include "cli/session.h"
+#include "cli/team_filter.h"
 #include "cli/terminal.h"
 
 namespace cc::cli {
@@ -109,6 +110,9 @@ std::string format_audit_message(const AuditRecord& record) {
   if (!record.message.empty()) parts.push_back(record.message);
   if (record.after_json.contains(R"("emergency":true)"))
     parts.push_back(tr("EMERGENCY: {}", escape_unprintable(text("reason"))));
+  for (const char* const member : {"author", "on_behalf_of"}) {
+    if (!text(member).empty()) parts.push_back(fmt::format("{}={}", member, text(member)));
+  }
   if (!text("role").empty()) {
     std::string grant = "role=" + text("role");
     for (const char* const member : {"environment", "application", "team", "config"}) {
@@ -155,6 +159,7 @@ void add_audit_command(CLI::App& root, Session& session) {
       ->type_name("ACTION");
   command->add_option("--target", options->filter.target, "Only this target and everything within it")
       ->type_name("TARGET");
+  add_team_option(*command, options->filter.team);
   command->add_option("--outcome", options->filter.outcome, "done, or the error: permission_denied, ...")
       ->type_name("OUTCOME");
   command->add_flag("--emergency", options->filter.emergencies_only, "Only emergency publishes");

@@ -6,6 +6,7 @@
 #include "cli/name_validation.h"
 #include "cli/session.h"
 #include "cli/suggestion.h"
+#include "cli/team_filter.h"
 #include "contract/identity/audit.h"
 #include "contract/identity/login.h"
 #include "model/audit_action.h"
@@ -74,10 +75,11 @@ Result<> validate_audit_actor(Session& session, const AuditFilter& filter) {
   const bool reads_all = std::ranges::any_of(caller.grants, [](const Grant& grant) {
     return role_allows(grant.role, Permission::read_audit) && grant.scope == AccessScope{};
   });
-  const std::string target = reads_all ? "" : filter.target;
-  TRY(const auto matches, fetch_latest_records(session, {.actor = actor, .target = target}, 1));
+  const std::string target = reads_all ? "" : filter.target, team = reads_all ? "" : filter.team;
+  TRY(const auto matches, fetch_latest_records(session, {.actor = actor, .target = target, .team = team}, 1));
   if (!matches.empty()) return {};
-  TRY(std::vector<std::string> actors, fetch_recent_values(session, {.target = target}, &AuditRecord::actor));
+  TRY(std::vector<std::string> actors,
+      fetch_recent_values(session, {.target = target, .team = team}, &AuditRecord::actor));
   return validate_actor_name(session, actor, std::move(actors));
 }
 
@@ -86,6 +88,7 @@ Result<> validate_audit_actor(Session& session, const AuditFilter& filter) {
 Result<> validate_audit_filter(Session& session, const AuditFilter& filter) {
   TRYV(validate_audit_option("--action", filter.action, {kAuditActionNames.begin(), kAuditActionNames.end()}));
   TRYV(validate_audit_option("--outcome", filter.outcome, audit_outcomes()));
+  TRYV(TeamFilter::load(session, filter.team));
   if (!filter.target.empty()) TRYV(validate_audit_target(session, filter.target));
   if (!filter.actor.empty()) TRYV(validate_audit_actor(session, filter));
   return {};

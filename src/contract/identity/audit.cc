@@ -72,7 +72,10 @@ RecordDescriptor describe(TypeTag<AuditRecord> tag) {
                           "For a change of a config that the caller may read: its comment, while the history has it")
           .omit_empty(),
       member<&T::before_json>("before", "The values before the change").omit_empty().with_codec(audit_values_codec()),
-      member<&T::after_json>("after", "The values after the change, or the version that was revealed")
+      member<&T::after_json>("after",
+                             "The values after the change, or the version that was revealed. A secret "
+                             "that differs has the value changed or removed. author and on_behalf_of name who wrote a "
+                             "change and for whom the node published it, if that is not the actor.")
           .omit_empty()
           .with_codec(audit_values_codec()),
       member<&T::attempt_count>("count",
@@ -96,7 +99,8 @@ RecordDescriptor describe(TypeTag<AuditFilter> tag) {
       query_param<&T::action>("action", "Only this action", R"("config.publish")"),
       query_param<&T::target>("target",
                               "Only records of this target and everything within it: prod/order-service includes its "
-                              "configs. For a config name, a prefix is enough.",
+                              "configs. For a config name, a prefix is enough. The name of an application, a user or a "
+                              "team finds all that concerns it.",
                               R"("prod/order-service")"),
       query_param<&T::outcome>("outcome", "done, or an error code", R"("permission_denied")"),
       query_param<&T::start_time>("from", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
@@ -105,7 +109,9 @@ RecordDescriptor describe(TypeTag<AuditFilter> tag) {
       query_param<&T::config_changes_only>("config_changes", "true: only changes of configs and gray releases",
                                            "false"),
       query_param<&T::team_changes_only>("team_changes", "true: only records about teams", "false"),
-      ignored_member<&T::includes_changes>());
+      query_param<&T::team>("team", "Only what concerns this team, its applications and its shared configs",
+                            R"("sales")"),
+      ignored_member<&T::includes_changes>(), ignored_member<&T::subjects>(), ignored_member<&T::accepts>());
 }
 
 RecordDescriptor describe(TypeTag<AuditQuery> tag) {

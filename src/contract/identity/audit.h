@@ -37,7 +37,8 @@ inline constexpr Operation<AuditQuery, Page<AuditRecord>> kListAuditRecords{
      .tag = "Audit",
      .summary = "Search the audit log",
      .description = "Each change, login and refused request is recorded. With the permission for one environment or "
-                    "application only, use a target within it: prod/ or prod/order-service/.",
+                    "application only, use a target within it, such as prod/ or prod/order-service/, or the name of "
+                    "an application or a team.",
      .responses =
          {{{200,
             "Latest first. With Accept: application/x-ndjson: all records, one per line, without limit and cursor.",

@@ -1,9 +1,12 @@
 #include "server/archive/queries.h"
 
+#include <algorithm>
 #include <memory>
+#include <set>
 
 #include <boost/algorithm/hex.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
 #include "server/archive/columns.h"
@@ -93,7 +96,18 @@ std::vector<AuditRecord> query_audit_records(Connection& connection, const Audit
     where +=
         " AND revision <> 0 AND (action LIKE 'config.%' OR action IN ('change.start', 'change.step', 'change.pause', "
         "'change.resume', 'change.stop'))";
-  if (!filter.target.empty()) {
+  // The statement finds candidates, of which the filter selects. Records about configs are the most, and their values
+  // name only users.
+  if (const std::set<std::string> names = filter.subjects.names(); !names.empty()) {
+    values.push_back(fmt::to_string(fmt::join(names, "\n")));
+    values.push_back(filter.target.empty() ? "" : escape_like(filter.target_prefix()) + "%");
+    where += fmt::format(
+        " AND (target = ANY({0}) OR split_part(target, '/', 2) = ANY({0}) OR target LIKE ${1} OR (revision <> 0 AND "
+        "(strpos(target, '/') = 0 OR action LIKE 'mapping.%'{2}) AND EXISTS (SELECT FROM unnest({0}) AS name WHERE "
+        "strpos(before || after, to_json(name)::text) > 0)))",
+        fmt::format("string_to_array(${}, chr(10))", values.size() - 1), values.size(),
+        filter.subjects.users.empty() ? "" : R"( OR after LIKE '%"author":%' OR after LIKE '%"on_behalf_of":%')");
+  } else if (!filter.target.empty()) {
     add("(target =", filter.target);
     values.push_back(escape_like(filter.target_prefix()) + "%");
     where += fmt::format(" OR target LIKE ${}", values.size());
@@ -111,12 +125,19 @@ std::vector<AuditRecord> query_audit_records(Connection& connection, const Audit
   };
   if (filter.start_time) add_time("time >=", *filter.start_time);
   if (filter.end_time) add_time("time <", *filter.end_time);
-  values.push_back(std::to_string(limit));
   std::vector<AuditRecord> found;
-  for (const auto& row :
-       connection.execute(select_audits(fmt::format("{} ORDER BY id DESC LIMIT ${}", where, values.size())), values))
-    found.push_back(read_row(state::kAuditTable, row));
-  return found;
+  constexpr std::size_t kMaxBatchSize = 5000;
+  for (std::size_t batch_size = limit;; batch_size = std::min(4 * batch_size, kMaxBatchSize)) {
+    const pqxx::result rows =
+        connection.execute(select_audits(fmt::format("{} ORDER BY id DESC LIMIT {}", where, batch_size)), values);
+    for (const auto& row : rows) {
+      AuditRecord record = read_row(state::kAuditTable, row);
+      values.front() = std::to_string(record.id);
+      if (filter.matches(record)) found.push_back(std::move(record));
+      if (found.size() == limit) return found;
+    }
+    if (static_cast<std::size_t>(rows.size()) < batch_size) return found;
+  }
 }
 
 ReleasePtr query_release(Connection& connection, const ArchivedConfigRef& config, ReleaseNumber release_number) {

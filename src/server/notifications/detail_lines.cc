@@ -21,8 +21,12 @@ using Lines = std::vector<std::string>;
 
 // Members that appear in the headline, the comment or another member's line, or that only programs need.
 constexpr auto kMembersWithoutLine = std::to_array<std::string_view>(
-    {"approvals_needed", "comment", "emergency", "format", "line", "reason", "revision", "rolled_back_from", "secret",
-     "size", "state", "stop", "text", "thread", "title", "version", "weakened", "why"});
+    {"approvals_needed", "author", "comment", "emergency", "format", "line", "reason", "revision", "rolled_back_from",
+     "secret", "size", "state", "stop", "text", "thread", "title", "version", "weakened", "why"});
+
+// Members that say how an object was changed, and have no value before.
+constexpr auto kMembersWithoutState = std::to_array<std::string_view>(
+    {"change", "guard_address_or_token", "guard_query", "password", "receiver_address", "receiver_secret"});
 
 // The beginning of a list or of the values of an object.
 std::string format_value(const json::value& value, NotificationLanguage language) {
@@ -105,7 +109,7 @@ Lines member_lines(const AuditEvent& change, NotificationLanguage language) {
     if (!has_line(change, member)) continue;
     const json::value* const old = before.if_contains(member);
     const bool is_same = old != nullptr && *old == item.value();
-    const bool is_state = member != "change" && member != "password";  // these say how it was changed
+    const bool is_state = std::ranges::find(kMembersWithoutState, member) == kMembersWithoutState.end();
     if (compares && !is_same && is_state) {
       add_change(member, item.value());
     } else if (!compares || !is_state) {

@@ -3,8 +3,7 @@
 #include <boost/json.hpp>
 
 #include "base/error_json.h"
-#include "server/service/authorization.h"
-#include "server/service/cluster/errors.h"
+#include "server/service/audit/audit_search.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 
@@ -84,29 +83,7 @@ void remove_checksums(AuditRecord& record) {
 
 Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& services, const RequestContext& ctx,
                                                                 AuditFilter filter, PageRequest page) {
-  // Without a slash, the target may be an environment, an application or a user.
-  const std::string prefix = filter.target_prefix();
-  const ConfigAddressParts scope = filter.target.contains('/') ? split_config_address(prefix) : ConfigAddressParts{};
-  // A user with the permission to publish in an application can see its audit records, including denied attempts.
-  const bool publishes =
-      !scope.application.empty() && ctx.caller->has_permission(Permission::publish, ConfigAddress::from_parts(scope));
-  // Whoever administers or audits a team sees its records, but not those of a user or an environment of the same name.
-  const bool audits_team = !filter.target.empty() && !filter.target.contains('/') &&
-                           !ctx.caller->has_permission(Permission::read_audit) &&
-                           ctx.caller->has_permission_in_entire_scope(
-                               Permission::read_audit, {.environment = {}, .application = {}, .team = filter.target});
-  if (audits_team) filter.team_changes_only = true;
-  if (!publishes && !audits_team) {
-    auto allowed = authorize(services, ctx, Permission::read_audit, AuditAction::audit_read, filter.target,
-                             scope.environment, scope.application);
-    if (!allowed && scope.application.empty() && ctx.caller->has_permission_anywhere(Permission::publish)) {
-      co_return fail(std::move(allowed).error().with_advice(errors::AuditOfOwnApplications{}));
-    }
-    CO_TRYV(allowed);
-  }
-  // The records of a change name all its configs, and in the shared application some can belong to other teams.
-  filter.includes_changes = ctx.caller->has_permission(Permission::publish, scope.environment, scope.application) ||
-                            ctx.caller->has_permission(Permission::read_audit, scope.environment, scope.application);
+  CO_TRYV(prepare_audit_search(services, ctx, filter));
   filter.actor = expand_actor(services, filter.actor);
   CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
            return source.list_audit_records(filter, page);

@@ -12,6 +12,7 @@
 #include "model/workload_rule.h"
 #include "store/state/apply/audit_quotas.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/command_version.h"
 #include "store/state/commands/observer_commands.h"
 #include "store/state/errors.h"
 
@@ -122,6 +123,17 @@ void ApplyContext::audit_change(AuditAction action, const std::string& target, c
                             before_json, values, get_or_assign_revision(), change.node, quota_bucket});
   charge_audit_quota(quota_bucket);
   add_touched(apply_state.pending_changes.changed_resources, change.action, target);
+}
+
+std::string ApplyContext::add_audit_authors(std::string after_json, const std::string& author) const {
+  const auto add = [&](std::string_view member, const std::string& name) {
+    if (name.empty() || name == command.actor() || !supports_command_version(kCommandVersion21)) return;
+    after_json = append_json_members(
+        after_json, fmt::format(R"("{}":{})", member, boost::json::serialize(boost::json::string(name))));
+  };
+  add("author", author);
+  add("on_behalf_of", on_behalf_of);
+  return after_json;
 }
 
 void ApplyContext::audit_no_op() {

@@ -83,6 +83,8 @@ class ApplyContext {
   void audit_change(const std::string& before_json, const std::string& after_json);
   void audit_change(AuditAction action, const std::string& target, const std::string& before_json,
                     const std::string& after_json);
+  // Returns `after_json` with the members "author" and "on_behalf_of", each if it is somebody other than the actor.
+  std::string add_audit_authors(std::string after_json, const std::string& author) const;
   // Audits a command that succeeded without changing anything.
   void audit_no_op();
   // Likewise, as the result of a handler.

@@ -8,6 +8,7 @@
 #include "model/errors.h"
 #include "model/weakened_rules.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/audit_values.h"
 #include "store/state/apply/conflicts.h"
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
@@ -107,46 +108,6 @@ void save_record(ApplyContext& context, auto record) {
   put_row<Table>(context.db, record);
 }
 
-std::string describe(const ConfigCluster& cluster) {
-  return to_json_string({{"description", cluster.description}});
-}
-
-boost::json::array describe_freezes(const std::vector<FreezeWindow>& freezes) {
-  boost::json::array items;
-  for (const FreezeWindow& freeze : freezes) {
-    boost::json::object item{{"reason", freeze.reason}};
-    if (freeze.weekly) {
-      item["weekly"] = to_string(*freeze.weekly);
-      item["zone"] = freeze.weekly->time_zone;
-    } else {
-      item["from"] = format_timestamp(freeze.starts_at);
-      item["until"] = format_timestamp(freeze.ends_at);
-    }
-    items.push_back(std::move(item));
-  }
-  return items;
-}
-
-// Omits fields that have no value.
-std::string describe(const Environment& environment, const std::vector<std::string>& weakened = {}) {
-  const auto& [name, description, revision, created, order, color, production, refuse_warnings, approvals, freezes,
-               steps, exempt, anonymous_read, declared_only, quick_rollback] = environment;
-  boost::json::object object{{"description", description}};
-  if (order != 0) object["order"] = order;
-  if (!color.empty()) object["color"] = color;
-  if (production) object["production"] = true;
-  if (!refuse_warnings.empty()) object["refuse_warnings"] = CommaListCodec::write(refuse_warnings);
-  if (approvals != 0) object["approvals"] = approvals;
-  if (!freezes.empty()) object["freezes"] = describe_freezes(freezes);
-  if (steps) object["steps"] = to_string(*steps);
-  if (!exempt.empty()) object["exempt"] = boost::json::array(exempt.begin(), exempt.end());
-  if (anonymous_read) object["anonymous_read"] = true;
-  if (declared_only) object["declared_applications_only"] = true;
-  if (quick_rollback) object["allow_quick_rollback"] = true;
-  if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
-  return to_json_string(object);
-}
-
 std::vector<std::string> find_rules_weakened_by_team_changes(const ApplyContext& context, const Application& before,
                                                              const Application& after) {
   std::set<std::string> names;
@@ -161,31 +122,6 @@ std::vector<std::string> find_rules_weakened_by_team_changes(const ApplyContext&
     compare(team, now == after.config_teams.end() ? std::string() : now->second);
   }
   return std::vector<std::string>(names.begin(), names.end());
-}
-
-std::string describe(const Application& application, const std::vector<std::string>& weakened = {}) {
-  boost::json::object object{{"description", application.description}};
-  if (application.undeclared) object["undeclared"] = true;
-  if (!application.team.empty()) object["team"] = application.team;
-  if (!application.parsers.empty()) object["readers"] = CommaListCodec::write(application.parsers);
-  for (const auto& [config, team] : application.config_teams)
-    object["team of " + config] = team;
-  if (const auto& open = application.anonymous_read_environments; !open.empty())
-    object["anonymous_read"] = boost::json::array(open.begin(), open.end());
-  if (const auto& granted = application.shared_secret_environments; !granted.empty())
-    object["shared_secrets"] = boost::json::array(granted.begin(), granted.end());
-  if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
-  return to_json_string(object);
-}
-
-std::string describe(const TeamRules& rules, const std::vector<std::string>& weakened = {}) {
-  boost::json::object object{{"environment", rules.environment}};
-  if (rules.approvals != 0) object["approvals"] = rules.approvals;
-  if (!rules.freezes.empty()) object["freezes"] = describe_freezes(rules.freezes);
-  if (rules.steps) object["steps"] = to_string(*rules.steps);
-  if (rules.quick_rollback) object["quick_rollback"] = true;
-  if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
-  return to_json_string(object);
 }
 
 // The number of configs and drafts under an address prefix that ends with '/'.
@@ -500,9 +436,8 @@ void store_environment(ApplyContext& context, const std::optional<Environment>& 
   if (earlier.refuse_warnings != after.refuse_warnings || earlier.steps != after.steps ||
       earlier.anonymous_read != after.anonymous_read)
     context.apply_state.pending_changes.identity_changed = true;
-  context.audit_change(before ? AuditAction::environment_update : AuditAction::environment_create, after.name,
-                       before ? describe(*before) : "",
-                       describe(after, find_weakened_rules(earlier, after, context.now())));
+  audit_put(context, before ? AuditAction::environment_update : AuditAction::environment_create, after.name, before,
+            after, find_weakened_rules(earlier, after, context.now()));
 }
 
 Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
@@ -535,9 +470,8 @@ void store_team_rules(ApplyContext& context, const std::string& team, const Team
     put_row<kTeamRulesTable, "team">(context.db, after, team);
   }
   bump_team_revision(context, team);
-  context.audit_change(
-      AuditAction::team_rules, team, describe(before),
-      describe(after, find_weakened_rules(to_environment_rules(before), to_environment_rules(after), context.now())));
+  audit_put(context, AuditAction::team_rules, team, std::optional(before), after,
+            find_weakened_rules(to_environment_rules(before), to_environment_rules(after), context.now()));
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
@@ -576,7 +510,7 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
   context.apply_state.pending_changes.identity_changed = context.apply_state.pending_changes.identity_changed ||
                                                          teams + grants + keys != 0 ||
                                                          !before->refuse_warnings.empty() || before->steps;
-  context.audit_change(describe(*before), describe_revocations(grants, keys));
+  context.audit_change(format_audit_values(context, to_audit_values(*before)), describe_revocations(grants, keys));
   end_subscriptions(context, op.name(), "");
   return {};
 }
@@ -617,7 +551,7 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
     context.db.execute("UPDATE subscription SET revision = ? WHERE application = ? OR (team <> '' AND team IN (?, ?))",
                        context.get_or_assign_revision(), op.name(), previous_team, after.team);
   }
-  context.audit_change(before ? describe(*before) : "", describe(after, weakened));
+  audit_put(context, context.audit_action(), op.name(), before, after, weakened);
   return {};
 }
 
@@ -644,10 +578,10 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& op) {
   context.db.execute("DELETE FROM environment_keys WHERE application = ?", op.name());
   delete_schemas(context, "", op.name());
   for (Environment& environment : load_environments(context.db)) {
-    const std::string previous = describe(environment);
+    const std::optional previous = environment;
     if (std::erase(environment.exempt_applications, op.name()) == 0) continue;
     save_record<kEnvironmentTable>(context, environment);
-    context.audit_change(AuditAction::environment_update, environment.name, previous, describe(environment));
+    audit_put(context, AuditAction::environment_update, environment.name, previous, environment);
   }
   context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE application = ?)",
                      context.get_or_assign_revision(), op.name());
@@ -665,7 +599,7 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& op) {
       "char(10) || ?2 || char(10)) > 0",
       context.get_or_assign_revision(), op.name());
   context.apply_state.pending_changes.identity_changed = true;
-  context.audit_change(describe(*before), describe_revocations(grants, keys));
+  context.audit_change(format_audit_values(context, to_audit_values(*before)), describe_revocations(grants, keys));
   end_subscriptions(context, "", op.name());
   return {};
 }
@@ -685,7 +619,7 @@ Result<> apply(ApplyContext& context, const log::PutCluster& op) {
     TRYV(check_cluster_change_allowed(context, op.environment(), op.application(), op.name(), op.redirection()));
   ensure_application(context, op.application());
   save_record<kClusterTable>(context, after);
-  context.audit_change(before ? describe(*before) : "", describe(after));
+  audit_put(context, context.audit_action(), context.audit_target(), before, after);
   return {};
 }
 
@@ -699,7 +633,7 @@ Result<> apply(ApplyContext& context, const log::DeleteCluster& op) {
   TRYV(check_cluster_change_allowed(context, op.environment(), op.application(), op.name(), op.redirection()));
   context.db.execute("DELETE FROM cluster WHERE environment = ? AND application = ? AND name = ?", op.environment(),
                      op.application(), op.name());
-  context.audit_change(describe(*before), "");
+  context.audit_change(format_audit_values(context, to_audit_values(*before)), "");
   return {};
 }
 

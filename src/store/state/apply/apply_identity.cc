@@ -1,17 +1,19 @@
 // Handlers for users, grants, access keys, revoked tokens and cluster initialization.
 #include <algorithm>
 #include <set>
+#include <span>
 
 #include "model/name_mappings.h"
 #include "model/roles.h"
 #include "model/scope_message.h"
-#include "model/workload_rule.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/audit_values.h"
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/apply/team_given_roles.h"
 #include "store/state/changes/change_users.h"
+#include "store/state/command_version.h"
 #include "store/state/commands/grant_change.h"
 #include "store/state/errors.h"
 #include "store/state/tables/identity_rows.h"
@@ -75,13 +77,26 @@ Result<> check_delegated_key_quota(ApplyContext& context) {
   return fail(errors::TooManyKeysOfUser{.user = user, .limit = kMaxDelegatedKeys});
 }
 
-std::string describe(const std::string& display_name, bool disabled, bool password_changed,
-                     const std::vector<std::string>& groups = {}, bool by_directory = false) {
-  boost::json::object object{{"display_name", display_name}, {"disabled", disabled}};
-  if (by_directory) object["disabled_by_directory"] = true;
-  if (password_changed) object["password"] = "changed";
-  if (!groups.empty()) object["groups"] = boost::json::array(groups.begin(), groups.end());
-  return to_json_string(object);
+// Audits the difference between `before` and the stored user.
+void audit_user(ApplyContext& context, const std::string& name, const std::optional<User>& before) {
+  audit_put(context, context.audit_action(), name, before, find_user(context.db, name).value_or(User{}));
+}
+
+// Returns what the audit log keeps of a user who is about to be deleted, with the teams that lose a member.
+std::string describe_deleted_user(ApplyContext& context, User user) {
+  if (!context.supports_command_version(kCommandVersion21)) {
+    user.groups.clear();
+    user.disabled_by_directory = false;
+  }
+  AuditValues values = to_audit_values(user);
+  const std::vector<std::string> teams =
+      context.db.query_column("SELECT team FROM team_member WHERE is_group = 0 AND name = ? ORDER BY team", user.name);
+  if (!teams.empty()) {
+    values.push_back({.name = "teams",
+                      .value = boost::json::array(teams.begin(), teams.end()),
+                      .command_version = kCommandVersion21});
+  }
+  return format_audit_values(context, values);
 }
 
 // Sorts and deduplicates the groups. Drops names that no team can use and the column cannot store.
@@ -154,7 +169,7 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
     context.outcome.set_created(true);
     const std::vector<std::string> first_groups = normalize_groups(op);
     if (!first_groups.empty()) store_groups(context, op.name(), first_groups);
-    context.audit_change("", describe(op.display_name(), op.disabled(), false, first_groups));
+    audit_user(context, op.name(), std::nullopt);
     return {};
   }
   if (op.create_only()) return fail(errors::UserExists{.name = op.name()});
@@ -187,9 +202,7 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
   if (new_password || (!disabled && before->disabled))
     context.apply_state.pending_changes.unlocked_users.push_back(op.name());
   context.apply_state.pending_changes.identity_changed = true;
-  context.audit_change(
-      describe(before->display_name, before->disabled, false, before->groups, before->disabled_by_directory),
-      describe(display_name, disabled, new_password, groups, by_directory));
+  audit_user(context, op.name(), before);
   if (groups != before->groups) end_roles_of_former_members(context);
   if (disabled && !before->disabled) deactivate_user_dependents(context, op.name(), DeactivationReason::disabled);
   if (!disabled && before->disabled) bump_owned_subscription_revisions(context, op.name());
@@ -201,6 +214,7 @@ Result<> apply(ApplyContext& context, const log::DeleteUser& op) {
   TRY(const User before, require_user(context, op.name()));
   TRYV(require_other_administrator(context, op.name()));
   add_user_dependents_to_outcome(context, op.name(), DeactivationReason::deleted);
+  const std::string values = describe_deleted_user(context, before);
   context.db.execute("DELETE FROM user WHERE name = ?", op.name());
   context.db.execute("DELETE FROM role_grant WHERE user = ?", op.name());
   context.db.execute(
@@ -209,7 +223,7 @@ Result<> apply(ApplyContext& context, const log::DeleteUser& op) {
   context.db.execute("DELETE FROM team_member WHERE is_group = 0 AND name = ?", op.name());
   context.db.execute("DELETE FROM revoked_token WHERE user = ?", op.name());
   context.apply_state.pending_changes.identity_changed = true;
-  context.audit_change(describe(before.display_name, before.disabled, false), "");
+  context.audit_change(values, "");
   if (!before.external_account.empty()) record_deleted_sso_author(context.db, op.name(), before.external_account);
   deactivate_user_dependents(context, op.name(), DeactivationReason::deleted);
   return {};
@@ -234,7 +248,11 @@ Result<> apply(ApplyContext& context, const log::SetPassword& op) {
                      context.get_or_assign_revision(), op.name());
   revoke_all_tokens(context, op.name());
   context.apply_state.pending_changes.unlocked_users.push_back(op.name());
-  context.audit_change("", to_json_string({{"password", "changed"}}));
+  if (op.reset() && before.disabled && context.supports_command_version(kCommandVersion21)) {
+    audit_user(context, op.name(), before);  // The reset has also enabled the user.
+  } else {
+    context.audit_change("", to_json_string({{"password", "changed"}}));
+  }
   return {};
 }
 
@@ -298,34 +316,23 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
   context.apply_state.pending_changes.identity_changed = true;
   context.outcome.set_created(true);
   context.outcome.set_id(op.id());
-  boost::json::object details{{"applications", boost::json::array(op.applications().begin(), op.applications().end())},
-                              {"secrets", secrets},
-                              {"environment", op.environment()},
-                              {"description", op.description()},
-                              {"addresses", boost::json::array(op.allowed_ips().begin(), op.allowed_ips().end())},
-                              {"expires_ms", op.expires_ms()}};
-  if (!op.name().empty()) details["name"] = op.name();
-  if (!op.team().empty()) details["team"] = op.team();
-  if (!op.role().empty()) details["role"] = op.role();
-  if (op.exclude_shared_secrets()) details["shared_secrets"] = false;
-  if (op.delegated()) details["delegated"] = true;
-  if (const auto rule = decode_workload_rule(op.secret_hash())) details["workload"] = encode_workload_rule(*rule);
-  context.audit_change("", to_json_string(details));
+  for (AccessKey& key : load_access_keys(context.db, std::span(&op.id(), 1))) {
+    if (key.created_by == context.command.actor()) key.created_by.clear();  // The record names its actor.
+    audit_values(context, AuditAction::key_create, key.id, std::nullopt, to_audit_values(key));
+  }
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::RevokeAccessKey& op) {
   context.set_audit_action(AuditAction::key_revoke, op.id());
-  {
-    RowCursor rows = context.db.query("SELECT revoked FROM access_key WHERE id = ?", op.id());
-    if (!rows.next()) return fail(errors::AccessKeyNotFound{.id = op.id()});
-    if (rows.get_bool(0)) return context.accept_as_no_op();
-  }
+  const std::vector<AccessKey> found = load_access_keys(context.db, std::span(&op.id(), 1));
+  if (found.empty()) return fail(errors::AccessKeyNotFound{.id = op.id()});
+  if (found.front().revoked) return context.accept_as_no_op();
   add_access_key_dependents_to_outcome(context, op.id());
   context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.get_or_assign_revision(),
                      op.id());
   context.apply_state.pending_changes.identity_changed = true;
-  context.audit_change(R"({"revoked":false})", R"({"revoked":true})");
+  audit_revocation(context, found.front());
   deactivate_access_key_dependents(context, op.id());
   return {};
 }

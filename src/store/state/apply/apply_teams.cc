@@ -6,6 +6,7 @@
 #include "model/scope_message.h"
 #include "model/team.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/audit_values.h"
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
@@ -35,10 +36,6 @@ void touch_member_subscriptions(ApplyContext& context, const std::string& team) 
       "= 0) OR EXISTS (SELECT 1 FROM user u CROSS JOIN team_member m WHERE u.name = subscription.owner AND m.team = ?2 "
       "AND m.is_group = 1 AND instr(char(10) || u.group_names || char(10), char(10) || m.name || char(10)) > 0)",
       context.get_or_assign_revision(), team);
-}
-
-std::string describe_team_member(bool is_group, const TeamMember& member) {
-  return to_json_string({{is_group ? "group" : "user", member.name}, {"admin", member.is_admin}});
 }
 
 Result<> check_new_team_member(ApplyContext& context, const Team& team, const log::ChangeTeamMember& op,
@@ -82,8 +79,9 @@ Result<> apply(ApplyContext& context, const log::PutTeam& op) {
                      context.get_or_assign_revision(), to_unix_ms(before ? before->created_at : context.now()));
   context.outcome.set_created(!before);
   context.apply_state.pending_changes.identity_changed = true;
-  context.audit_change(before ? to_json_string({{"description", before->description}}) : "",
-                       to_json_string({{"description", op.description()}}));
+  Team after = before.value_or(Team{.name = op.name()});
+  after.description = op.description();
+  audit_put(context, context.audit_action(), op.name(), before, after);
   return {};
 }
 
@@ -119,7 +117,7 @@ Result<> apply(ApplyContext& context, const log::DeleteTeam& op) {
   context.db.execute("DELETE FROM team_rule WHERE team = ?", name);
   context.db.execute("DELETE FROM team WHERE name = ?", name);
   context.apply_state.pending_changes.identity_changed = true;
-  context.audit_change(to_json_string({{"description", before.description}}),
+  context.audit_change(format_audit_values(context, to_audit_values(before)),
                        grants == 0 ? "" : to_json_string({{"removed_grants", grants}}));
   end_roles_of_former_members(context);
   return {};
@@ -153,8 +151,8 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamMember& op) {
     touch_member_subscriptions(context, team.name);
   }
   bump_team_revision(context, team.name);
-  context.audit_change(before ? describe_team_member(op.group(), *before) : "",
-                       op.remove() ? "" : describe_team_member(op.group(), after));
+  context.audit_change(before ? format_audit_values(context, to_audit_values(*before, op.group())) : "",
+                       op.remove() ? "" : format_audit_values(context, to_audit_values(after, op.group())));
   if (op.remove()) end_roles_of_former_members(context);
   return {};
 }

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "store/state/apply/audit_values.h"
 #include "store/state/apply/team_given_roles.h"
 #include "store/state/changes/change_rows.h"
 #include "store/state/changes/change_users.h"
@@ -280,7 +281,7 @@ void deactivate_user_dependents(ApplyContext& context, const std::string& user,
     if (is_deleted) {
       context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?",
                          context.get_or_assign_revision(), key.id);
-      context.audit_change(AuditAction::key_revoke, key.id, R"({"revoked":false})", R"({"revoked":true})");
+      audit_revocation(context, key);
     }
     cancel_actor_schedules(context, stored_key_actor(context, key.id), is_deleted ? "revoked" : "disabled");
   }

@@ -563,8 +563,10 @@ void write_release(ApplyContext& context, AuditAction action, PlannedRelease& pl
     complete_promotions(context.db, release.address_text, plan.draft->revision, release.number);
   if (!release.deleted && (action == AuditAction::config_import || !release.provenance_json.empty()))
     complete_file_promotions(context.db, release.address_text, release.sha256, release.number);
+  const std::string& author = context.staged_change != nullptr ? context.staged_change->author : release.draft_author;
   context.audit_change(release.deleted ? AuditAction::config_delete : action, release.address_text,
-                       state::to_audit_json(plan.before), state::to_audit_json(release));
+                       state::to_audit_json(plan.before),
+                       context.add_audit_authors(state::to_audit_json(release), author));
 }
 
 // Returns the number of the change that the releases belong to, or 0 if there are none.

@@ -122,7 +122,8 @@ void audit_change_event(ApplyContext& context, const Change& change, AuditAction
   if (action == AuditAction::change_publish && change.evidence && change.evidence->awaits_start() &&
       context.supports_command_version(kCommandVersion21))
     details["restart_needed"] = true;
-  context.audit_change(action, change.audit_target(), "", to_json_string(details));
+  context.audit_change(action, change.audit_target(), "",
+                       context.add_audit_authors(to_json_string(details), change.author));
 }
 
 void record_event(ApplyContext& context, Change& change, AuditAction action, const std::string& text,

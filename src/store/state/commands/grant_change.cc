@@ -1,6 +1,7 @@
 #include "store/state/commands/grant_change.h"
 
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/audit_values.h"
 #include "store/state/apply/json_text.h"
 
 namespace cc::state {
@@ -16,11 +17,7 @@ AccessScope scope_from_proto(const log::Scope& scope) {
 }
 
 std::string grant_to_audit_json(const Grant& grant) {
-  boost::json::object object{{"role", to_string(grant.role)},
-                             {"environment", grant.scope.environment},
-                             {"application", grant.scope.application}};
-  if (!grant.scope.team.empty()) object["team"] = grant.scope.team;
-  return to_json_string(object);
+  return to_json_string(to_audit_object(to_audit_values(grant), 0));
 }
 
 Result<> check_scope_exists(ApplyContext& context, const AccessScope& scope) {

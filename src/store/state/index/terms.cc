@@ -34,6 +34,7 @@ enum class TermKind : unsigned char {
   emergency,
   config_change,
   team_change,
+  subject,
 };
 
 Term make_term(TermKind kind, std::string_view value = {}, std::string_view second_value = {}) {
@@ -165,6 +166,8 @@ Terms build_audit_index_terms(const AuditRecord& record) {
   const std::string target = record.target + '/';
   for (const std::string_view prefix : target_prefixes(target))
     terms.push_back(make_term(TermKind::target, prefix));
+  for (const std::string& name : find_audit_subjects(record).names())
+    terms.push_back(make_term(TermKind::subject, name));
   if (is_emergency_change(record)) terms.push_back(make_term(TermKind::emergency));
   if (is_config_change(record)) terms.push_back(make_term(TermKind::config_change));
   if (is_team_change(record)) terms.push_back(make_term(TermKind::team_change));
@@ -178,8 +181,14 @@ IndexQuery build_audit_index_query(const AuditFilter& filter) {
   };
   const std::string changes = filter.change_target_prefix();
   const std::string target_prefix = changes.empty() ? filter.target_prefix() : changes;
+  TermClause targets;
   if (const auto prefixes = target_prefixes(target_prefix); !prefixes.empty())
-    require(TermKind::target, prefixes.back());
+    targets.push_back(only_term(make_term(TermKind::target, prefixes.back())));
+  for (const std::string& name : filter.subjects.names())
+    targets.push_back(only_term(make_term(TermKind::subject, name)));
+  std::ranges::sort(targets);
+  targets.erase(std::ranges::unique(targets).begin(), targets.end());
+  if (!targets.empty() && targets.size() <= kMaxQueryScopes) query.push_back(std::move(targets));
   if (filter.emergencies_only) require(TermKind::emergency);
   if (filter.team_changes_only) require(TermKind::team_change);
   if (!filter.actor.empty()) require(TermKind::actor, filter.actor);

@@ -18,7 +18,7 @@
 namespace cc::state {
 
 // Increment this whenever the terms or the tables change. Nodes then rebuild their index.
-inline constexpr std::uint64_t kSearchIndexFormatVersion = 4;
+inline constexpr std::uint64_t kSearchIndexFormatVersion = 5;
 
 // The kinds of indexed entries. IDs only increase within each kind.
 enum class IndexedTable : unsigned char {

@@ -4,12 +4,11 @@
 #include <set>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
-#include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "documents/search/address_pattern.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/audit_values.h"
 #include "store/state/errors.h"
 #include "store/state/schemas/errors.h"
 #include "store/state/schemas/schema_rows.h"
@@ -24,10 +23,6 @@ constexpr auto kSchemaTable = make_table<Schema>(
 
 std::optional<Schema> find_schema(Database& database, const std::string& pattern) {
   return find_row<kSchemaTable, "WHERE pattern = ?">(database, pattern);
-}
-
-std::string describe_schema(Revision revision, const std::string& content) {
-  return fmt::format(R"({{"revision":{},"size":{},"sha256":"{}"}})", revision, content.size(), sha256_hex(content));
 }
 
 Result<> check_schema_precondition(const log::Precondition* expected, const std::string& pattern,
@@ -136,7 +131,8 @@ void delete_schemas(ApplyContext& context, const std::string& environment, const
   for (const std::string& pattern : patterns) {
     const Schema schema = find_schema(context.db, pattern).value_or(Schema{});
     context.db.execute("DELETE FROM json_schema WHERE pattern = ?", pattern);
-    context.audit_change(AuditAction::schema_delete, pattern, describe_schema(schema.revision, schema.content), "");
+    context.audit_change(AuditAction::schema_delete, pattern, format_audit_values(context, to_audit_values(schema)),
+                         "");
   }
   if (!patterns.empty()) mark_schemas_changed(context);
 }
@@ -165,9 +161,8 @@ void store_schema(ApplyContext& context, const std::string& pattern, const std::
   context.db.execute("INSERT OR REPLACE INTO json_schema VALUES (?, ?, ?, ?, ?)", pattern, revision,
                      context.command.actor(), context.command.time_ms(), content);
   mark_schemas_changed(context);
-  context.audit_change(AuditAction::schema_put, pattern,
-                       before ? describe_schema(before->revision, before->content) : "",
-                       describe_schema(revision, content));
+  audit_put(context, AuditAction::schema_put, pattern, before,
+            Schema{.address_pattern = pattern, .content = content, .author = {}, .revision = revision});
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteSchema& op) {
@@ -178,7 +173,7 @@ Result<> apply(ApplyContext& context, const log::DeleteSchema& op) {
   TRYV(check_schema_precondition(op.has_expected() ? &op.expected() : nullptr, pattern, before));
   context.db.execute("DELETE FROM json_schema WHERE pattern = ?", pattern);
   mark_schemas_changed(context);
-  context.audit_change(describe_schema(before->revision, before->content), "");
+  context.audit_change(format_audit_values(context, to_audit_values(*before)), "");
   return {};
 }
 

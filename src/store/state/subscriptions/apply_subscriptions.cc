@@ -2,6 +2,7 @@
 
 #include "model/encrypted_content.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/audit_values.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/errors.h"
 #include "store/state/subscriptions/errors.h"
@@ -31,21 +32,20 @@ Result<> require_application(ApplyContext& context, const std::string& name) {
   return fail(errors::ApplicationNotFound{.name = name});
 }
 
-// Omits the receiver's URL, which often contains a token.
-std::string describe_subscription(const AccessScope& scope, const std::string& events, std::string_view form,
-                                  std::string_view language) {
-  boost::json::object details{{"environment", scope.environment},
-                              {"application", scope.application},
-                              {"events", events},
-                              {"form", form},
-                              {"language", language}};
-  if (!scope.team.empty()) details["team"] = scope.team;
-  return to_json_string(details);
-}
-
-std::string describe(const Subscription& subscription) {
-  return describe_subscription(subscription.scope(), CommaListCodec::write(subscription.events),
-                               to_string(subscription.receiver_type), to_string(subscription.language));
+// Returns the subscription as the command will store it, as far as the audit log shows it.
+Result<Subscription> to_subscription(const log::PutSubscription& op) {
+  TRY(const ReceiverType receiver_type, parse_receiver_type(op.receiver_type()));
+  TRY(const NotificationLanguage language, parse_language(op.language()));
+  return Subscription{.name = op.name(),
+                      .environment = op.environment(),
+                      .application = op.application(),
+                      .events = CommaListCodec::parse(op.events()),
+                      .receiver_type = receiver_type,
+                      .language = language,
+                      .include_values = op.include_values(),
+                      .receiver_address = op.url(),
+                      .secret = op.secret(),
+                      .team = op.team()};
 }
 
 bool is_same(const Subscription& subscription, const log::PutSubscription& op) {
@@ -60,8 +60,7 @@ Result<> validate_subscription(ApplyContext& context, const log::PutSubscription
   if (!op.environment().empty()) TRYV(check_environment_exists(context, op.environment()));
   if (!op.application().empty()) TRYV(require_application(context, op.application()));
   if (!op.team().empty()) TRYV(check_team_exists(context, op.team()));
-  TRYV(parse_receiver_type(op.receiver_type()));
-  TRYV(parse_language(op.language()));
+  TRYV(to_subscription(op));
   if (!is_encrypted(op.url()) || (!op.secret().empty() && !is_encrypted(op.secret())))
     return fail(errors::SubscriptionNotEncrypted{});
   return {};
@@ -127,9 +126,7 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& op) {
   TRYV(check_subscription_quota(context, op));
   context.outcome.set_created(!before);
   if (before && is_same(*before, op) && !before->paused) return context.accept_as_no_op();
-  const std::string after = describe_subscription({op.environment(), op.application(), op.team()}, op.events(),
-                                                  op.receiver_type(), op.language());
-  context.audit_change(before ? describe(*before) : "", after);
+  audit_put(context, context.audit_action(), op.name(), before, *to_subscription(op));
   if (before) {
     context.db.execute(
         "UPDATE subscription SET environment = ?, application = ?, events = ?, form = ?, language = ?, shows_values = "
@@ -155,7 +152,7 @@ Result<> apply(ApplyContext& context, const log::DeleteSubscription& op) {
   context.set_audit_action(AuditAction::subscription_delete, op.name());
   TRY(const Subscription before, require_subscription(context, op.name()));
   remove_subscription(context.db, op.name());
-  context.audit_change(describe(before), "");
+  context.audit_change(format_audit_values(context, to_audit_values(before)), "");
   return {};
 }
 

@@ -1,0 +1,68 @@
+// The values that the audit log shows of users, rules and other records, before and after a change. Each kind of record
+// has a descriptor in audit_values.cc, which does not compile unless it says what becomes of every member.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <boost/json/object.hpp>
+#include <boost/json/value.hpp>
+
+#include "model/audit_action.h"
+#include "model/roles.h"
+#include "model/subscription.h"
+#include "model/team.h"
+#include "model/types.h"
+
+namespace cc::state {
+
+class ApplyContext;
+struct Schema;
+
+struct AuditValue {
+  std::string name;
+  boost::json::value value;
+  bool is_secret = false;  // The log only says that it has changed.
+  // The first command version that writes it. Nodes of the previous release must store the same text.
+  std::uint32_t command_version = 0;
+};
+using AuditValues = std::vector<AuditValue>;
+
+// A member that is 0, false or empty is usually left out.
+AuditValues to_audit_values(const Environment& environment);
+AuditValues to_audit_values(const TeamRules& rules);
+AuditValues to_audit_values(const Application& application);
+AuditValues to_audit_values(const ConfigCluster& cluster);
+AuditValues to_audit_values(const Team& team);
+AuditValues to_audit_values(const TeamMember& member, bool is_group);
+AuditValues to_audit_values(const Grant& grant);
+AuditValues to_audit_values(const User& user);
+AuditValues to_audit_values(const AccessKey& key);
+AuditValues to_audit_values(const Subscription& subscription);
+AuditValues to_audit_values(const Schema& schema);
+
+// Returns the JSON object of the values that this command version writes. A secret is left out, unless it differs from
+// that in `before`: then its value is "changed" or "removed".
+boost::json::object to_audit_object(const AuditValues& values, std::uint32_t command_version,
+                                    const AuditValues* before = nullptr);
+// Returns the serialized object for the cluster's command version, without secrets.
+std::string format_audit_values(const ApplyContext& context, const AuditValues& values);
+
+// Audits that a record was changed or, without `before`, created. `weakened` names the rules that now ask for less.
+void audit_values(ApplyContext& context, AuditAction action, const std::string& target,
+                  const std::optional<AuditValues>& before, const AuditValues& after,
+                  const std::vector<std::string>& weakened = {});
+template <class Record>
+void audit_put(ApplyContext& context, AuditAction action, const std::string& target,
+               const std::optional<Record>& before, const Record& after,
+               const std::vector<std::string>& weakened = {}) {
+  audit_values(context, action, target, before ? std::optional(to_audit_values(*before)) : std::nullopt,
+               to_audit_values(after), weakened);
+}
+
+// Audits that `key`, which is not yet marked as revoked, was revoked.
+void audit_revocation(ApplyContext& context, const AccessKey& key);
+
+}  // namespace cc::state
