@@ -261,6 +261,36 @@ test("the audit log shows refused requests with their user and reason", async ()
   );
 });
 
+test("a team's administrator finds its records, with their values and authors, also in an export", async () => {
+  const { node } = console;
+  const key = "dev/till/default/a.yaml";
+  await node.addApplication("till", { team: "cash" });
+  await node.addUser("lead", password, { role: "admin", team: "cash" });
+  const freezes = [{ from: "2098-01-01T12:00:00Z", until: "2099-01-01T12:00:00Z", reason: "sale" }];
+  await node.request("PUT", "teams/cash/rules/staging", { freezes });
+  for (const path of ["first", "second"])
+    await node.request("PUT", "notifications/cash", { team: "cash", events: ["key-expiry"], address: `https://hooks.example/${path}` });
+  const change = { title: "Faster", edits: [{ address: key, content: "a: 1\n" }] };
+  const { number, revision } = await node.request<{ number: number; revision: number }>("POST", "changes", change, await node.logIn("lead", password));
+  await node.request("POST", `changes/${number}/publish`, { revision });
+
+  const page = await console.open("/audit", { username: "lead", password });
+  await page.getByRole("link", { name: "cash", exact: true }).click();
+  await page.getByRole("row", { name: /admin Publish config .* Written by lead Faster/ }).waitFor();
+  await page.getByRole("button", { name: "Details of “Update team rules”" }).click();
+  await page.getByRole("row", { name: /^Freeze times – .*2098.* – .*2099.* · sale$/ }).waitFor();
+  await page.getByRole("button", { name: "Details of “Update subscription”" }).click();
+  await page.getByRole("row", { name: "Receiver's address Hidden Changed", exact: true }).waitFor();
+
+  await page.getByRole("button", { name: "Export" }).click();
+  const download = page.waitForEvent("download");
+  await page.getByRole("menuitem", { name: "As CSV" }).click();
+  const csv = await readFile(await (await download).path(), "utf8");
+  assert.match(csv, /,comment,author,on_behalf_of,approved_by,reason\r\n/);
+  assert.match(csv, /,config\.publish,.*,Faster,lead,,,\r\n/);
+  assert.doesNotMatch(csv, /hooks\.example/);
+});
+
 test("the audit log can be filtered by who has read secrets", async () => {
   const secret = "dev/shop/default/secret.txt";
   await console.node.publish(secret, "hunter2", "secret=true");

@@ -1,7 +1,10 @@
 // The list of applications, and the page of an application.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { test } from "node:test";
+import { strToU8, zipSync } from "fflate";
 
 import { setUpConsole } from "./console.ts";
 import { eventually } from "./node.ts";
@@ -140,6 +143,72 @@ sys.stdout.buffer.write(packed.getvalue())`;
   await dialog.getByRole("button", { name: "Import 1 config into dev" }).click();
   await page.getByText("1 config imported").waitFor();
   assert.equal(await node.request("GET", `configs/${key}`), "mine=2\ntheirs=7\n");
+});
+
+test("a directory, its zip, and exports show where each file goes, and create no cluster unasked", async (t) => {
+  const page = await console.open("/apps");
+  const dialog = page.getByRole("dialog");
+  const row = (name: string) => dialog.getByRole("row", { name }).waitFor();
+  const chooseOthers = () => dialog.getByRole("button", { name: "Choose different files" }).click();
+  const choose = (buffer: Buffer) =>
+    dialog.locator("input[type=file]").first().setInputFiles({ name: "a.zip", mimeType: "application/zip", buffer });
+  const chooseZip = (files: Record<string, string>) =>
+    choose(Buffer.from(zipSync(Object.fromEntries(Object.entries(files).map(([path, text]) => [path, strToU8(text)])))));
+  await page.getByRole("button", { name: "Import" }).click();
+
+  // Only the browser itself can drop a directory.
+  const parent = await mkdtemp(`${tmpdir()}/dropped-`);
+  t.after(() => rm(parent, { recursive: true }));
+  await mkdir(`${parent}/exported/db`, { recursive: true });
+  await writeFile(`${parent}/exported/db/pool.yaml`, "size: 1\n");
+  await dialog.getByText("Drop files").hover();
+  const { x = 0, y = 0 } = (await dialog.getByText("Drop files").boundingBox()) ?? {};
+  const browser = await page.context().newCDPSession(page);
+  const data = { items: [], files: [`${parent}/exported`], dragOperationsMask: 1 };
+  for (const type of ["dragEnter", "dragOver", "drop"] as const)
+    await browser.send("Input.dispatchDragEvent", { type, x: x + 5, y: y + 5, data });
+  await row("dev/exported/default/db/pool.yaml from exported/db/pool.yaml yaml new");
+  await chooseOthers();
+  await chooseZip({ "exported/db/pool.yaml": "size: 1\n" });
+  await row("dev/exported/default/db/pool.yaml from exported/db/pool.yaml yaml new");
+
+  await chooseOthers();
+  await chooseZip({ "top.yaml": "a: 1\n" });
+  await dialog.getByRole("combobox", { name: "Application" }).click();
+  await page.getByRole("option", { name: "exported" }).click();
+  await row("dev/exported/default/top.yaml yaml new");
+
+  await chooseOthers();
+  await choose(Buffer.from("no zip"));
+  await dialog.getByText("The files cannot be read.").waitFor();
+  const exported = await page.request.get(`${console.url}/v1/export/dev/exported`);
+  await choose(await exported.body());
+  await dialog.getByText("All configs are already up to date.").waitFor();
+  await dialog.getByRole("combobox", { name: "Target environment" }).click();
+  await page.getByRole("option", { name: "test" }).click();
+  await row("test/exported/default/a.properties");
+
+  // As Nacos 2 and the portal of Apollo 2 write them.
+  await chooseOthers();
+  await chooseZip({
+    "exported/orders": "pool: 5\n",
+    ".metadata.yml": "metadata:\n- appName: ''\n  dataId: orders\n  desc: null\n  group: exported\n  type: yaml\n",
+  });
+  await row("test/exported/default/orders yaml new");
+  await chooseOthers();
+  await chooseZip({
+    "apollo/exported/app.metadata": '{"appId":"exported"}',
+    "apollo/exported/DEV/exported.DEV.eu.cluster.metadata": '{"name":"eu"}',
+    "apollo/exported/DEV/exported+default+application.properties": '[{"key":"a","value":"1","lineNum":1}]',
+    "apollo/exported/DEV/exported+eu+application.properties": '[{"key":"a","value":"2","lineNum":1}]',
+  });
+  await row("test/exported/eu/application.properties");
+  const submit = dialog.getByRole("button", { name: "Import 2 configs into test" });
+  assert.ok(await submit.isDisabled());
+  await dialog.getByRole("checkbox", { name: "Create the cluster test/exported/eu" }).check();
+  await submit.click();
+  await page.getByText("2 configs imported").waitFor();
+  assert.match(await node.request<string>("GET", "configs/test/exported/eu/application.properties"), /^a ?= ?2\n$/);
 });
 
 test("a new config has the format that was chosen for it", async () => {

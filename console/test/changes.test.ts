@@ -357,7 +357,7 @@ test("a change is scheduled during a freeze time, the schedule is canceled, and 
 });
 
 test("an open change that lacks its approval is published in an emergency, with a reason", async () => {
-  const number = await node.openChange(key, "pool:\n  size: 12\n", { title: "Urgent" });
+  const number = await node.openChange(key, "pool:\n  size: 12\n", { title: "Urgent" }, await node.logIn("anna", as("anna").password));
   const page = await console.open(`/changes/${number}`);
   await page.getByRole("button", { name: "Emergency" }).click();
   await page.getByRole("menuitem", { name: "Publish" }).click();
@@ -365,4 +365,6 @@ test("an open change that lacks its approval is published in an emergency, with 
   await page.getByRole("button", { name: "Emergency publish" }).click();
   await page.getByText("Published", { exact: true }).waitFor();
   assert.match(await live(), /size: 12\n/);
+  await page.goto(`${console.url}/console/`);
+  await page.getByRole("listitem").filter({ hasText: "Urgent" }).getByText("published by admin").waitFor();
 });

@@ -71,19 +71,24 @@ test("a key that both environments have changed needs a decision", async () => {
 });
 
 test("a promotion keeps the edits of the draft, and the comments and keys of the target", async () => {
-  await node.publish("staging/bank/default/a.yaml", "# staging\npool: 1\nttl: 1\n");
-  await node.publish("prod/bank/default/a.yaml", "# prod\nown: 1\npool: 1\n");
-  await node.request("PUT", "drafts/prod/bank/default/a.yaml", "# prod\nmine: 1\nown: 1\npool: 1\n");
+  const specific = (value: string, items: string) => `DBPASS: ${value}1\nREDISHOST: ${value}2\nallowed: [${items}]\n`;
+  await node.publish("staging/bank/default/a.yaml", `# staging\npool: 1\nttl: 1\n${specific("s", "a")}`);
+  const kept = specific("p", "a, own");
+  await node.publish("prod/bank/default/a.yaml", `# prod\nown: 1\npool: 1 # load\n${kept}`);
+  await node.request("PUT", "drafts/prod/bank/default/a.yaml", `# prod\nmine: 1\nown: 1\npool: 1 # load\n${kept}`);
   const page = await console.open("/compare?from=staging/bank&to=prod/bank");
   await page.getByRole("button", { name: "Promote to prod" }).click();
   const row = (key: string) => page.getByRole("dialog").getByRole("group", { name: key, exact: true });
   await row("mine").getByText("Already in your draft in prod").waitFor();
   await row("own").getByText("Only in prod").waitFor();
+  for (const key of ["DBPASS", "REDISHOST"]) await row(key).getByRole("checkbox", { checked: false }).waitFor();
+  await row("Conflict: allowed").getByRole("button", { name: /^Keep/ }).click();
+  await row("Conflict: allowed").waitFor({ state: "detached" });
   await page.getByRole("button", { name: "Save as drafts" }).click();
   await page.getByText("1 draft saved in prod").waitFor();
   assert.equal(
     await node.request("GET", "drafts/prod/bank/default/a.yaml"),
-    "# prod\nmine: 1\nown: 1\npool: 1\nttl: 1\n",
+    `# prod\nmine: 1\nown: 1\npool: 1 # load\nttl: 1\n${kept}`,
   );
 });
 

@@ -121,6 +121,26 @@ test("a schema that is being written stays while one looks at the text of the co
   await schema.locator(".cm-line", { hasText: "typed" }).waitFor();
 });
 
+test("a schema with a typo in its pattern can be corrected, and one that a release violates needs a second look", async () => {
+  await node.publish("prod/typo/default/a.yaml", "port: 80\n");
+  await node.request("PUT", "schemas/*/tpyo/*/a.yaml", { required: ["host"] });
+  const opened = await console.open("/apps/typo/prod/default/a.yaml?tab=schema");
+  await opened.getByText(/that do(es)? not apply to this config/).click();
+  const schema = opened.getByRole("region", { name: "*/tpyo/*/a.yaml" });
+  await schema.getByRole("button", { name: "Edit" }).click();
+  await schema.getByRole("textbox", { name: "Applies to" }).fill("*/typo/*/a.yml");
+  await schema.getByText("This pattern does not match prod/typo/default/a.yaml").waitFor();
+  assert.ok(await schema.getByRole("button", { name: "Save" }).isDisabled());
+
+  await schema.getByRole("textbox", { name: "Applies to" }).fill("*/typo/*/a.yaml");
+  await schema.getByRole("button", { name: "Save" }).click();
+  await schema.getByText("1 published config violates the schema").waitFor();
+  await assert.rejects(node.request("GET", "schemas/*/typo/*/a.yaml"));
+  await schema.getByRole("button", { name: "Save anyway" }).click();
+  await opened.getByRole("region", { name: "*/typo/*/a.yaml" }).waitFor();
+  await schema.waitFor({ state: "detached" });
+});
+
 test("a schema with keywords that have no effect is saved with a warning", async () => {
   const pattern = "*/legacy/*/a.yaml";
   await node.publish("prod/legacy/default/a.yaml", "port: 80\n");

@@ -1,20 +1,22 @@
 import { useState } from "react";
-import { Alert, Button, Checkbox, Group, Loader, Modal, Select, Stack } from "@mantine/core";
+import { Alert, Button, Checkbox, Group, Loader, Modal, Stack } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 
+import { parseAddress } from "../api/address";
 import { api, unwrap } from "../api/client";
 import { dependsOn } from "../api/dependencies";
 import { isConflict, formatError } from "../api/errors";
-import { applicationsQuery, environmentsQuery, useCan } from "../api/authorization";
-import { useApplicationOption } from "../components/ApplicationName";
 import { ErrorAlert } from "../components/ErrorAlert";
 import { StepsNotice, useFollowChanges } from "../components/changes/publishing";
 import { notifyError, notifySuccess } from "../components/notify";
 import { useMessages } from "../i18n";
+import { DestinationFields } from "./DestinationFields";
 import { FileDropzone } from "./FileDropzone";
-import { isZip, buildArchive, type SelectedFile } from "./files";
+import { readFiles, toZip, type SelectedFile } from "./files";
 import { ImportPreview } from "./ImportPreview";
 import { messages } from "./messages";
+import { arrange, readTree } from "./tree";
+import { useDestination, type Choices } from "./useDestination";
 
 interface Target {
   env: string;
@@ -37,28 +39,28 @@ function send(zip: Blob, { env, app, force }: Target, dry_run: boolean) {
 // Imports files as configs, after a preview of the changes.
 export default function ImportDialog({ app: fixedApp, onClose }: { app?: string; onClose: () => void }) {
   const t = useMessages(messages);
-  const applicationOption = useApplicationOption();
-  const can = useCan();
   const followChanges = useFollowChanges();
-  const [selected, setSelected] = useState<SelectedFile[]>();
-  const [env, setEnv] = useState<string>();
-  const [application, setApplication] = useState<string | null>(null);
+  const [choices, setChoices] = useState<Choices>({});
   const [force, setForce] = useState(false);
+  const [confirmedClusters, setConfirmedClusters] = useState("");
 
-  const all = useQuery(environmentsQuery).data ?? [];
-  const environments = all
-    .map((item) => item.name)
-    .filter((environment) => can("publish", { environment, ...(fixedApp && { application: fixedApp }) }));
-  const applications = useQuery(applicationsQuery).data ?? [];
-  const target: Target = { env: env ?? environments[0] ?? "", app: fixedApp ?? application ?? undefined, force };
-  const needsApplication = selected !== undefined && fixedApp === undefined && !isZip(selected);
-  const isReady = selected !== undefined && target.env !== "" && (!needsApplication || application !== null);
+  const read = useMutation({
+    mutationFn: async (selected: SelectedFile[]) => readTree(await readFiles(selected)),
+    networkMode: "always",
+  });
+  const tree = read.data;
+  const destination = useDestination(tree, fixedApp, choices);
+  const { env, application, cluster, layout } = destination;
+  const target: Target = { env, app: application, force };
+  const arranged = tree && arrange(tree, destination);
+  const isEmpty = arranged?.files.size === (tree?.manifest ? 1 : 0);
+  const isReady = arranged !== undefined && !isEmpty && destination.isComplete;
 
   const preview = useQuery({
-    queryKey: ["import", target, selected?.map(({ path, file }) => [path, file.size, file.lastModified])],
+    queryKey: ["import", target, cluster, layout, read.submittedAt],
     queryFn: async () => {
-      const { zip, files } = await buildArchive(selected ?? []);
-      return { zip, files, result: await send(zip, target, true) };
+      const zip = toZip(arranged?.files ?? new Map());
+      return { zip, result: await send(zip, target, true) };
     },
     enabled: isReady,
     retry: false,
@@ -75,34 +77,44 @@ export default function ImportDialog({ app: fixedApp, onClose }: { app?: string;
   });
   const result = preview.data?.result;
   const count = result ? result.published.filter((item) => !item.unchanged).length + result.deleted.length : 0;
-  const error = run.error ?? preview.error;
+  const error = run.error ?? preview.error ?? destination.error;
+  const reached = (result?.published ?? [])
+    .map(({ address }) => parseAddress(address))
+    .filter((config) => config.cluster !== "default")
+    .map((config) => `${config.app}/${config.cluster}`);
+  const newClusters = [...new Set(reached)].filter((name) => !destination.existingClusters.has(name)).map((name) => `${env}/${name}`);
+  const areClustersConfirmed = newClusters.length === 0 || confirmedClusters === newClusters.join();
+  const chooseOthers = () => {
+    for (const mutation of [read, run]) mutation.reset();
+    setChoices({ env });
+    setForce(false);
+    setConfirmedClusters("");
+  };
   const rejection = result?.refused && formatError(result.refused);
 
   return (
     <Modal opened onClose={onClose} title={fixedApp ? t("title_app", { app: fixedApp }) : t("title")} size="lg">
       <Stack gap="md">
-        <Group align="end" grow>
-          <Select
-            label={t("environment")}
-            data={environments}
-            value={target.env}
-            onChange={(value) => setEnv(value ?? undefined)}
-            allowDeselect={false}
+        <DestinationFields destination={destination} onChange={(changed) => setChoices({ ...choices, ...changed })} />
+        {!tree && <FileDropzone onSelect={read.mutate} />}
+        {read.error && <Alert color="failure" py="xs">{t("unreadable")}</Alert>}
+        {arranged && isEmpty && (
+          <Alert color="yellow" py="xs">
+            {fixedApp && layout === "applications" ? t("none_of_app", { app: fixedApp }) : t("no_files")}
+          </Alert>
+        )}
+        {(read.isPending || (isReady && preview.isPending)) && <Loader size="sm" />}
+        {result && arranged && (
+          <ImportPreview result={result} arranged={arranged} skipped={tree.skipped} application={application} />
+        )}
+        {newClusters.length > 0 && (
+          <Checkbox
+            label={t("create_clusters", { count: newClusters.length, names: newClusters.join(", ") })}
+            description={t("create_clusters_help")}
+            checked={areClustersConfirmed}
+            onChange={(event) => setConfirmedClusters(event.currentTarget.checked ? newClusters.join() : "")}
           />
-          {needsApplication && (
-            <Select
-              label={t("application")}
-              data={applications.map((application) => applicationOption(application.name))}
-              value={application}
-              onChange={setApplication}
-              searchable
-              placeholder={t("application_help")}
-            />
-          )}
-        </Group>
-        {!selected && <FileDropzone onSelect={setSelected} />}
-        {isReady && preview.isPending && <Loader size="sm" />}
-        {preview.data && <ImportPreview {...preview.data} application={target.app} />}
+        )}
         <StepsNotice environments={[target.env]} apps={target.app ? [target.app] : []} />
         {rejection && (
           <Alert color="yellow" py="xs">
@@ -114,8 +126,8 @@ export default function ImportDialog({ app: fixedApp, onClose }: { app?: string;
           <Checkbox label={t("force")} checked={force} onChange={(event) => setForce(event.currentTarget.checked)} />
         )}
         <Group justify="end">
-          {selected && (
-            <Button variant="subtle" mr="auto" onClick={() => setSelected(undefined)}>
+          {tree && (
+            <Button variant="subtle" mr="auto" onClick={chooseOthers}>
               {t("others")}
             </Button>
           )}
@@ -123,7 +135,7 @@ export default function ImportDialog({ app: fixedApp, onClose }: { app?: string;
             {t("cancel")}
           </Button>
           <Button
-            disabled={count === 0 || rejection !== undefined}
+            disabled={count === 0 || rejection !== undefined || !areClustersConfirmed}
             loading={run.isPending}
             onClick={() => preview.data && run.mutate(preview.data.zip)}
           >

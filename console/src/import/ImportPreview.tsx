@@ -5,9 +5,9 @@ import type { Schemas } from "../api/client";
 import { parseAddress } from "../api/address";
 import { OmittedCount } from "../components/Pagination";
 import { useMessages } from "../i18n";
-import type { ImportArchive } from "./files";
 import { ImportDiff } from "./ImportDiff";
 import { messages } from "./messages";
+import type { Arrangement } from "./tree";
 
 type ImportResult = Schemas["ImportResult"];
 type Kind = "new" | "changed" | "equal" | "deleted";
@@ -36,11 +36,12 @@ const toRows = ({ published, deleted }: ImportResult, merged: string): Line[] =>
 
 interface Props {
   result: ImportResult; // of a dry run: nothing has been changed yet
-  files: ImportArchive["files"];
+  arranged: Arrangement;
+  skipped: string[]; // besides those that the node skips
   application: string | undefined; // absent: the zip has several
 }
 
-export function ImportPreview({ result, files, application }: Props) {
+export function ImportPreview({ result, arranged, skipped, application }: Props) {
   const t = useMessages(messages);
   const [showEqual, setShowEqual] = useState(false);
   const [open, setOpen] = useState<string>();
@@ -53,10 +54,12 @@ export function ImportPreview({ result, files, application }: Props) {
     return [!application && app, (!application || cluster !== "default") && cluster, name].filter(Boolean).join(" / ");
   };
   // Of exports of other products the node alone knows what becomes what.
-  const getContent = (address: string) => {
-    const { app, cluster, name } = parseAddress(address);
-    return files[application ? `${cluster}/${name}` : `${app}/${cluster}/${name}`];
+  const findFile = (address: string) => {
+    const path = address.split("/").slice(application ? 2 : 1).join("/");
+    const content = arranged.files.get(path);
+    return content && { content, source: arranged.sourceOf(path) };
   };
+  const allSkipped = [...skipped, ...result.skipped];
   const passwords = result.published.flatMap(({ address, plain_secrets: result = [] }) =>
     result.map(({ line }) => `${displayName(address)}:${line}`),
   );
@@ -91,32 +94,37 @@ export function ImportPreview({ result, files, application }: Props) {
           <Table verticalSpacing={6} aria-label={t("preview")} layout="fixed">
             <Table.Thead>
               <Table.Tr>
-                <Table.Th>{t("config")}</Table.Th>
-                <Table.Th w={110}>{t("format")}</Table.Th>
+                <Table.Th>{t("destination")}</Table.Th>
+                <Table.Th w={110} visibleFrom="xs">{t("format")}</Table.Th>
                 <Table.Th w={100}>{t("change")}</Table.Th>
               </Table.Tr>
             </Table.Thead>
             <Table.Tbody>
               {visible.map(({ key, kind, note, baseRelease }) => {
-                const content = kind === "changed" ? getContent(key) : undefined;
+                const file = findFile(key);
+ const content = kind === "changed" ? file?.content : undefined;
                 return (
                   <Fragment key={key}>
                     <Table.Tr>
-                      <Table.Td className="mono ellipsis" title={key}>
+                      <Table.Td className="mono" style={{ overflowWrap: "anywhere" }}>
                         {content ? (
                           <Anchor
                             component="button"
                             inherit
+ ta="start"
                             aria-expanded={open === key}
                             onClick={() => setOpen(open === key ? undefined : key)}
                           >
-                            {displayName(key)}
+                            {key}
                           </Anchor>
                         ) : (
-                          displayName(key)
-                        )}
+key
+)}
+{file && file.source !== parseAddress(key).name && (
+<Text size="xs" c="dimmed">{t("source", { path: file.source })}</Text>
+)}
                       </Table.Td>
-                      <Table.Td>{note}</Table.Td>
+                      <Table.Td visibleFrom="xs">{note}</Table.Td>
                       <Table.Td>
                         <Badge color={colors[kind]}>{t(kind)}</Badge>
                       </Table.Td>
@@ -142,9 +150,9 @@ export function ImportPreview({ result, files, application }: Props) {
           {passwords.length > 10 && ", …"}
         </Text>
       )}
-      {result.skipped.length > 0 && (
+      {allSkipped.length > 0 && (
         <Text size="xs" c="dimmed" mt="xs">
-          {t("skipped", { names: result.skipped.join(", ") })}
+          {t("skipped", { names: allSkipped.join(", ") })}
         </Text>
       )}
     </section>

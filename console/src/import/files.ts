@@ -1,5 +1,7 @@
-// The selected or dropped files, as the zip that a node imports.
+// The selected or dropped files, and the zip that a node imports.
 import { unzipSync, zipSync } from "fflate";
+
+import type { Files } from "./tree";
 
 export interface SelectedFile {
   path: string; // with the directory's own name, when a directory was chosen
@@ -30,31 +32,38 @@ export function filesFromDrop(data: DataTransfer): Promise<SelectedFile[]> {
   return Promise.all(entries.map(readEntry)).then((result) => result.flat());
 }
 
-const stripRootDirectory = (path: string) => path.slice(path.indexOf("/") + 1);
-
-export const isZip = (selected: readonly SelectedFile[]) =>
-  selected.length === 1 && /\.zip$/i.test(selected[0]?.path ?? "");
-
 const readBytes = async (file: File) => new Uint8Array(await file.arrayBuffer());
 
-export interface ImportArchive {
-  zip: Blob;
-  files: Record<string, Uint8Array>; // by path in the zip
+// fflate reads a name as Latin-1 unless the zip declares UTF-8, which macOS and a Chinese Windows do not.
+function decodeName(name: string, zipText: () => string): string {
+  if (!/[\x80-\xff]/.test(name) || /[\u0100-\uffff]/.test(name) || zipText().includes(name)) return name;
+  const bytes = Uint8Array.from(name, (character) => character.charCodeAt(0));
+  try {
+    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+  } catch {
+    return new TextDecoder("gb18030").decode(bytes);
+  }
 }
 
-// Builds the zip to upload. A zip or an unpacked export keeps its layout; other files become configs of the cluster
-// "default", named by their relative paths.
-export async function buildArchive(selected: readonly SelectedFile[]): Promise<ImportArchive> {
-  const [first] = selected;
-  if (first && isZip(selected)) return { zip: first.file, files: unzipSync(await readBytes(first.file)) };
-  const isExport = selected.some(({ path }) => stripRootDirectory(path) === ".config-center.json");
-  const files: Record<string, Uint8Array> = {};
-  for (const { path, file } of selected) {
-    const relativePath = path.includes("/") ? stripRootDirectory(path) : path;
-    files[isExport ? relativePath : `default/${relativePath}`] = await readBytes(file);
-  }
-  return {
-    zip: new Blob([zipSync(files, { level: 1 }) as Uint8Array<ArrayBuffer>], { type: "application/zip" }),
-    files,
-  };
+function unzip(zip: Uint8Array): [string, Uint8Array][] {
+  let text: string | undefined;
+  return Object.entries(unzipSync(zip)).map(([name, content]) => [
+    decodeName(name, () => (text ??= new TextDecoder().decode(zip))).replaceAll("\\", "/"),
+    content,
+  ]);
 }
+
+// Returns the contents of the files. A single zip stands for the files in it. Throws if it is damaged.
+export async function readFiles(selected: readonly SelectedFile[]): Promise<Files> {
+  const entries = await Promise.all(selected.map(async ({ path, file }) => [path, await readBytes(file)] as const));
+  const [only] = entries;
+  const isZip = only && entries.length === 1 && /^[^/]*\.zip$/i.test(only[0]);
+  return new Map(
+    (isZip ? unzip(only[1]) : entries)
+      .filter(([path]) => !path.endsWith("/"))
+      .map(([path, content]) => [path.replace(/^\.\//, "").normalize(), content]),
+  );
+}
+
+export const toZip = (files: Files) =>
+  new Blob([zipSync(Object.fromEntries(files), { level: 1 }) as Uint8Array<ArrayBuffer>], { type: "application/zip" });

@@ -3,6 +3,7 @@ import { Autocomplete, Box, Button, Chip, Group, Select } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import { applicationsQuery, environmentsQuery, useCan } from "../../api/authorization";
+import { teamsQuery } from "../../api/teams";
 import { usersQuery } from "../../api/users";
 import { minutesAgo, TimeInput } from "../../components/TimeInput";
 import { useMessages } from "../../i18n";
@@ -58,6 +59,8 @@ export function Filters({ values, onChange }: { values: Values; onChange: (chang
   const environments = useQuery(environmentsQuery).data ?? [];
   const applications = useQuery(applicationsQuery).data ?? [];
   const scopes = environments.flatMap((env) => [env.name, ...applications.map((app) => `${env.name}/${app.name}`)]);
+  const teams = useQuery(teamsQuery).data ?? [];
+  const names = [...applications, ...teams, ...users].map(({ name }) => name);
   return (
     <Box className={classes.filters} role="search" aria-label={t("filters")}>
       <NameField
@@ -83,7 +86,7 @@ export function Filters({ values, onChange }: { values: Values; onChange: (chang
         label={t("target")}
         placeholder={t("target_example")}
         value={values.target}
-        data={scopes}
+        data={[...new Set([...names, ...scopes])]}
         onChange={(target) => onChange({ target })}
       />
       <Select

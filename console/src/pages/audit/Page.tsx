@@ -24,7 +24,7 @@ import classes from "./Audit.module.css";
 import { RecordDetails } from "./RecordDetails";
 import { Filters } from "./Filters";
 import { ScopePicker } from "./ScopePicker";
-import { isEmergency, useAuditRecords, formatReason, type AuditRecord, type Filters as Values } from "./records";
+import { findPeople, isEmergency, useAuditRecords, formatReason, type AuditRecord, type Filters as Values } from "./records";
 import { exportRecords } from "./export";
 import { messages } from "./messages";
 
@@ -81,6 +81,11 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
             {record.actor} · {actionName(tAction, record.action)}
           </Box>
           <div className={classes.target}>{record.target}</div>
+          {findPeople(record).length > 0 && (
+            <Text size="sm" c="dimmed">
+              {findPeople(record).map(({ role, name }) => t(`named_${role}`, { name })).join(" · ")}
+            </Text>
+          )}
           {formatReason(record) && (
             <Text size="sm" c="dimmed" truncate title={formatReason(record)}>
               {isEmergency(record) && (
@@ -196,7 +201,7 @@ export default function Page() {
   const canEverywhere = useCanEverywhere();
   const isFiltered = Object.keys(filters).length > 0;
   const clear = () => void navigate({ search: {} });
-  const canQuery = canEverywhere("read_audit") || filters.target?.includes("/");
+  const canQuery = canEverywhere("read_audit") || Boolean(filters.target);
   return (
     <Frame
       documentTitle={t("title")}

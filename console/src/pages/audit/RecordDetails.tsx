@@ -11,32 +11,17 @@ import { ChangeLink } from "../../components/changes/ChangeLink";
 import { RollbackButton } from "../../rollback/RollbackButton";
 import classes from "./Audit.module.css";
 import { ChangedKeys } from "./ChangedKeys";
-import type { AuditRecord } from "./records";
+import { findPeople, type AuditRecord } from "./records";
 import { fieldMessages, messages } from "./messages";
+import { listChangedValues } from "./values";
 
-type Values = Record<string, unknown>;
-
-const formatValue = (name: string, value: unknown, placeholder: string): string => {
-  if (value === undefined || value === null || value === "") return placeholder;
-  if (name === "expires_ms") return formatDateTime(new Date(Number(value)));
-  if (Array.isArray(value)) return value.map(String).join(", ") || placeholder;
-  return typeof value === "object" ? JSON.stringify(value) : String(value);
-};
-
-// The row and the facts beside show the first two. Checksums tell a person nothing; an export has them.
-const omitted = ["revision", "emergency", "md5", "sha256"];
-
-// Only what differs: equal members say nothing about what was done.
-function Changes({ before, after }: { before: Values; after: Values }) {
+function Changes({ record }: { record: AuditRecord }) {
   const t = useMessages(messages);
-  const field = useMessages(fieldMessages) as (name: string) => string;
-  const names = [...new Set([...Object.keys(before), ...Object.keys(after)])].filter(
-    (name) =>
-      !omitted.includes(name) &&
-      JSON.stringify(before[name]) !== JSON.stringify(after[name]) &&
-      (before[name] || after[name]), // what began as empty or false says nothing either
-  );
-  if (names.length === 0) return null;
+  const tField = useMessages(fieldMessages) as (name: string) => string;
+  const field = (name: string) =>
+    name.startsWith("team of ") ? t("team_of", { config: name.slice("team of ".length) }) : tField(name);
+  const rows = listChangedValues(record.before, record.after, { word: t, field, time: formatDateTime });
+  if (rows.length === 0) return null;
   return (
     <Table
       className={classes.changes}
@@ -52,11 +37,11 @@ function Changes({ before, after }: { before: Values; after: Values }) {
         </Table.Tr>
       </Table.Thead>
       <Table.Tbody>
-        {names.map((name) => (
-          <Table.Tr key={name}>
+        {rows.map(({ name, before, after }) => (
+          <Table.Tr key={name} style={{ whiteSpace: "pre-line" }}>
             <Table.Td>{field(name)}</Table.Td>
-            <Table.Td className={classes.before}>{formatValue(name, before[name], t("nothing"))}</Table.Td>
-            <Table.Td className={classes.after}>{formatValue(name, after[name], t("nothing"))}</Table.Td>
+            <Table.Td className={classes.before}>{before || t("nothing")}</Table.Td>
+            <Table.Td className={classes.after}>{after || t("nothing")}</Table.Td>
           </Table.Tr>
         ))}
       </Table.Tbody>
@@ -100,7 +85,7 @@ export function RecordDetails({ record }: { record: AuditRecord }) {
             <ChangedKeys config={record.target} revision={record.revision} />
           </Box>
         )}
-        <Changes before={record.before ?? {}} after={record.after ?? {}} />
+        <Changes record={record} />
         <Group gap="md" mt="sm" fz="sm">
           {isRelease && can("edit_draft", { environment, application }) && (
             <RollbackButton revision={record.revision} size="xs" />
@@ -123,6 +108,9 @@ export function RecordDetails({ record }: { record: AuditRecord }) {
       </Box>
       <dl className={classes.facts}>
         <DetailItem name={t("target")} value={record.target || t("nothing")} copy={record.target !== ""} />
+        {findPeople(record).map(({ role, name }) => (
+          <DetailItem key={role} name={t(role)} value={name} />
+        ))}
         <DetailItem name={t("exact_time")} value={formatDateTime(new Date(record.time))} />
         <DetailItem name={t("address")} value={record.address || t("nothing")} />
         {record.node && <DetailItem name={t("node")} value={record.node} />}

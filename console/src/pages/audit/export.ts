@@ -17,10 +17,17 @@ const columns = [
   "request_id",
   "id",
   "node",
+  "comment",
 ] as const;
+// Members of `after` that people sort and filter by.
+const details = ["author", "on_behalf_of", "approved_by", "reason"];
 
-const csv = (records: AuditRecord[]) =>
-  toCsv([columns, ...records.map((record) => columns.map((column) => record[column]))]);
+const toRow = (record: AuditRecord) => [
+  ...columns.map((column) => record[column]),
+  ...details.map((name) => [(record.after as Record<string, unknown> | undefined)?.[name] ?? []].flat().join(", ")),
+];
+
+const csv = (records: AuditRecord[]) => toCsv([[...columns, ...details], ...records.map(toRow)]);
 
 // All records that match, not only those that are shown.
 export async function exportRecords(filters: Filters, format: "csv" | "json") {

@@ -21,6 +21,13 @@ export type AuditRecord = Schemas["AuditRecord"];
 export const isEmergency = ({ after }: AuditRecord) =>
   (after as Record<string, unknown> | undefined)?.["emergency"] === true;
 
+// Who wrote the change, and for whom the node published it, if these are others than the actor.
+export const findPeople = ({ after }: AuditRecord) =>
+  (["author", "on_behalf_of"] as const).flatMap((role) => {
+    const name = (after as Record<string, unknown> | undefined)?.[role];
+    return typeof name === "string" ? [{ role, name }] : [];
+  });
+
 // The reason of an emergency, and the comment.
 export function formatReason({ after, comment }: AuditRecord): string {
   const { reason } = (after ?? {}) as Record<string, unknown>;

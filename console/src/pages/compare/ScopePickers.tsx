@@ -2,23 +2,13 @@ import { ActionIcon, Group, Select, Tooltip } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { IconArrowsExchange } from "@tabler/icons-react";
 
-import { api, fetchAllPages } from "../../api/client";
-import { dependsOn } from "../../api/dependencies";
+import { clustersQuery } from "../../api/clusters";
 import { applicationsQuery, environmentsQuery } from "../../api/authorization";
 import { useApplicationOption } from "../../components/ApplicationName";
 import { useMessages } from "../../i18n";
 import classes from "./Compare.module.css";
 import type { Scope } from "./scopes";
 import { messages } from "./messages";
-
-const clustersQuery = (environment: string, application: string) => ({
-  queryKey: ["clusters", environment, application],
-  queryFn: () =>
-    fetchAllPages((cursor) =>
-      api.GET("/v1/clusters", { params: { query: { environment, application, limit: 1000, cursor } } }),
-    ),
-  meta: dependsOn(["cluster"]),
-});
 
 function ScopePicker({
   name,

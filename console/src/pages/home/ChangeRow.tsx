@@ -83,6 +83,9 @@ export function ChangeRow({ change, onRollBack }: Props) {
           </Text>
           {change.emergency_reason && <Badge color="caution">{t("emergency")}</Badge>}
           {change.emergency_reason && <span>{change.emergency_reason}</span>}
+          {change.emergency_reason && change.publisher && change.publisher !== author && (
+            <span>· {t("emergency_publisher", { name: formatActor(change.publisher) })}</span>
+          )}
         </Group>
         <Group gap="2px 6px" c="dimmed">
           <EnvironmentBadge name={change.environment} size="sm" />

@@ -3,11 +3,11 @@ import { Alert, Box, Button, Group, List, Stack, Text, TextInput } from "@mantin
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
 import { formatError } from "../../../api/errors";
-import { parseAddress, type ConfigAddress } from "../../../api/address";
-import { inferSchema, putSchema, type SavedSchema, type SchemaInfo } from "../../../api/schemas";
+import { formatAddress, parseAddress, type ConfigAddress } from "../../../api/address";
+import { deleteSchema, inferSchema, matchesPattern, putSchema, type SavedSchema, type SchemaInfo } from "../../../api/schemas";
 import { ErrorAlert } from "../../../components/ErrorAlert";
 import { ConfigLink } from "../../../components/links";
-import { notifyWarning } from "../../../components/notify";
+import { notifyError, notifyWarning } from "../../../components/notify";
 import { Editor } from "../../../editor/Editor";
 import type { EditorHandle } from "../../../editor/types";
 import { useMessages } from "../../../i18n";
@@ -59,15 +59,33 @@ export function SchemaForm({ address, schema, text, onClose }: Props) {
     mutationFn: () => inferSchema(pattern),
     onSuccess: (proposed) => editor.current?.replace(proposed),
   });
-  const check = useMutation({ mutationFn: () => putSchema(pattern, current(), schema, true) });
+  const replaced = schema?.pattern === pattern ? schema : undefined;
+  const isMismatch = !replaced && !matchesPattern(pattern, address);
+  const check = useMutation({
+    mutationFn: (checked: { pattern: string; text: string }) => putSchema(checked.pattern, checked.text, replaced, true),
+  });
+  const isViolated = (check.data?.unsatisfied ?? 0) > 0 && check.variables?.pattern === pattern;
   const save = useMutation({
-    mutationFn: () => putSchema(pattern, current(), schema, false),
+    mutationFn: async (written: string) => {
+      const saved = await putSchema(pattern, written, replaced, false);
+      // With another pattern it is another schema. The old one goes last, so that no config is without one meanwhile.
+      if (schema && !replaced) await deleteSchema(schema).catch(notifyError);
+      return saved;
+    },
     onSuccess: async (saved) => {
       if (saved.warnings) notifyWarning(formatWarnings(saved));
       await client.invalidateQueries({ queryKey: ["schemas"] });
       onClose();
     },
   });
+  // A schema that published configs violate is saved only once the user has seen them.
+  const checkAndSave = () => {
+    const written = current();
+    if (isViolated && check.variables?.text === written) return save.mutate(written);
+    start(() =>
+      check.mutate({ pattern, text: written }, { onSuccess: ({ unsatisfied }) => unsatisfied === 0 && save.mutate(written) }),
+    )();
+  };
   const error = save.error ?? check.error ?? propose.error;
   const start = (run: () => void) => () => {
     for (const item of [propose, check, save]) item.reset();
@@ -81,7 +99,7 @@ export function SchemaForm({ address, schema, text, onClose }: Props) {
         description={t("pattern_help")}
         value={pattern}
         onChange={(event) => setPattern(event.currentTarget.value)}
-        disabled={schema !== undefined}
+        error={isMismatch && t("mismatch", { address: formatAddress(address) })}
         spellCheck={false}
         classNames={{ input: "mono" }}
       />
@@ -102,11 +120,11 @@ export function SchemaForm({ address, schema, text, onClose }: Props) {
         <Button variant="default" onClick={onClose}>
           {t("cancel")}
         </Button>
-        <Button variant="default" onClick={start(() => check.mutate())} loading={check.isPending}>
+        <Button variant="default" onClick={start(() => check.mutate({ pattern, text: current() }))} disabled={isMismatch} loading={check.isPending}>
           {t("check")}
         </Button>
-        <Button onClick={start(() => save.mutate())} loading={save.isPending}>
-          {t("save")}
+        <Button onClick={() => !check.isPending && checkAndSave()} disabled={isMismatch} loading={save.isPending}>
+          {t(isViolated ? "save_anyway" : "save")}
         </Button>
       </Group>
     </Stack>

@@ -3,7 +3,8 @@ import { Button, EmptyState, Group, Loader, Paper, Stack, Text } from "@mantine/
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { IconPlus, IconRuler2 } from "@tabler/icons-react";
 
-import type { ConfigAddress } from "../../../api/address";
+import { parseAddress, type ConfigAddress } from "../../../api/address";
+import { applicationsQuery } from "../../../api/authorization";
 import { deleteSchema, matchesPattern, schemasQuery, schemaTextQuery, type SchemaInfo } from "../../../api/schemas";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { ErrorAlert } from "../../../components/ErrorAlert";
@@ -84,6 +85,32 @@ function Schema({ address, schema, canChange }: { address: ConfigAddress; schema
   );
 }
 
+// A schema whose pattern has a typo holds for no config, so it is on no tab of its own. It is here if it is for this
+// application, or for one without configs.
+function OtherSchemas({ address, schemas, canChange }: { address: ConfigAddress; schemas: SchemaInfo[]; canChange: boolean }) {
+  const t = useMessages(messages);
+  const [isOpen, setOpen] = useState(false);
+  const applications = useQuery(applicationsQuery).data;
+  const used = applications?.filter(({ changed }) => changed).map(({ name }) => name);
+  const isUsed = new Set(used);
+  const others = schemas.filter(({ pattern }) => {
+    const { app } = parseAddress(pattern);
+    const matches = (name: string) => matchesPattern(`*/${app}/*/*`, { env: "", app: name, cluster: "", name: "" });
+    return matches(address.app) || (used && !(app.includes("*") ? used.some(matches) : isUsed.has(app)));
+  });
+  if (others.length === 0) return null;
+  return (
+    <details onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <Text component="summary" size="sm" style={{ cursor: "pointer" }}>
+        {t("others", { count: others.length })}
+      </Text>
+      <Stack gap="md" mt="sm">
+        {isOpen && others.map((schema) => <Schema key={schema.pattern} address={address} schema={schema} canChange={canChange} />)}
+      </Stack>
+    </details>
+  );
+}
+
 // All schemas that hold for the config. It must satisfy each of them.
 export default function SchemaTab({
   address,
@@ -124,6 +151,7 @@ export default function SchemaTab({
       ) : (
         add && <Group justify="flex-end">{add}</Group>
       )}
+      <OtherSchemas address={address} schemas={data.filter((schema) => !result.includes(schema))} canChange={canChange} />
     </Stack>
   );
 }
