@@ -7,6 +7,7 @@ import { CopyButton } from "../../components/CopyButton";
 import { AnchorLink, ConfigLink } from "../../components/links";
 import { formatDateTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
+import { localizeTimes } from "../../i18n/time";
 import { ChangeLink } from "../../components/changes/ChangeLink";
 import { RollbackButton } from "../../rollback/RollbackButton";
 import classes from "./Audit.module.css";
@@ -77,7 +78,7 @@ export function RecordDetails({ record }: { record: AuditRecord }) {
             <Text size="xs" fw={600} c="dimmed">
               {t("why")}
             </Text>
-            <Text size="sm">{record.message}</Text>
+            <Text size="sm">{localizeTimes(record.message)}</Text>
           </Box>
         )}
         {isRelease && can("read", { environment, application }) && (
