@@ -126,6 +126,7 @@ test("a conflict with a newer release is refused in the words of the page", asyn
   await node.publish(key, "a: 1\nb: 5\nc: 6\nd: 1\n");
   await page.getByRole("button", { name: "Save" }).click();
   await page.getByText("Release 3 was published in the meantime, and conflicts").waitFor();
+  await page.getByRole("radio", { name: "Mine" }).check();
   await page.getByRole("button", { name: "Use this" }).click();
   await page.getByRole("button", { name: "Save" }).click();
   await page.getByRole("button", { name: "Save" }).waitFor({ state: "detached" });
@@ -357,7 +358,12 @@ test("a change is scheduled during a freeze time, the schedule is canceled, and 
 });
 
 test("an open change that lacks its approval is published in an emergency, with a reason", async () => {
-  const number = await node.openChange(key, "pool:\n  size: 12\n", { title: "Urgent" }, await node.logIn("anna", as("anna").password));
+  const number = await node.openChange(
+    key,
+    "pool:\n  size: 12\n",
+    { title: "Urgent" },
+    await node.logIn("anna", as("anna").password),
+  );
   const page = await console.open(`/changes/${number}`);
   await page.getByRole("button", { name: "Emergency" }).click();
   await page.getByRole("menuitem", { name: "Publish" }).click();
