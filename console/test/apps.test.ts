@@ -153,7 +153,9 @@ test("a directory, its zip, and exports show where each file goes, and create no
   const choose = (buffer: Buffer) =>
     dialog.locator("input[type=file]").first().setInputFiles({ name: "a.zip", mimeType: "application/zip", buffer });
   const chooseZip = (files: Record<string, string>) =>
-    choose(Buffer.from(zipSync(Object.fromEntries(Object.entries(files).map(([path, text]) => [path, strToU8(text)])))));
+    choose(
+      Buffer.from(zipSync(Object.fromEntries(Object.entries(files).map(([path, text]) => [path, strToU8(text)])))),
+    );
   await page.getByRole("button", { name: "Import" }).click();
 
   // Only the browser itself can drop a directory.
@@ -293,7 +295,7 @@ test("the lines to connect a program name a config and a key that exist; refusal
     await page.getByRole("tab", { name, exact: true }).click();
     return page.getByRole("tabpanel", { name, exact: true });
   };
-  for (const name of [".NET", "Shell", "Files", "curl"])
+  for (const name of [".NET", "Files", "curl"])
     await (await codeOf(name)).getByText("dev/guided/default/shop-prod.yaml").waitFor();
   await (await codeOf("Nacos")).getByText("nacos:shop-prod.yaml?group=guided").waitFor();
   await (await codeOf("Java")).getByText('getConfig("shop-prod")').waitFor();
@@ -304,7 +306,7 @@ test("the lines to connect a program name a config and a key that exist; refusal
     await (await codeOf(name)).getByText("see Client libraries.").waitFor();
   }
   await (await codeOf(".NET")).getByText('config["pool:max-size"]').waitFor();
-  await (await codeOf("Shell")).getByText("$POOL_MAXSIZE").waitFor();
+  await (await codeOf("Shell")).getByText(`run dev/guided -- sh -c 'echo "$POOL_MAXSIZE"'`).waitFor();
 
   await page.getByRole("combobox", { name: "Config" }).selectOption("nginx.conf");
   for (const name of ["Spring Boot", "Spring Cloud Config", "Go", "Shell"])

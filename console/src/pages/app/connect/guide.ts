@@ -51,8 +51,8 @@ const formatsWithKeys = ["properties", "yaml", "json", "toml", "env"];
 
 // Returns the message key that explains why the section's snippet cannot read this config, if it cannot.
 export function findBlocker(section: GuideSection, { name, format }: { name: string; format: string }) {
-  // Our libraries name only the application, and get all its configs with keys.
-  if (mentions(section, '"prod/shop"') || mentions(section, "config-center:prod/shop"))
+  // Our libraries and `run` name only the application, and get all its configs with keys.
+  if (['"prod/shop"', "config-center:prod/shop", "run prod/shop "].some((text) => mentions(section, text)))
     return formatsWithKeys.includes(format) ? undefined : "no_keys";
   if (mentions(section, placeholders.key)) return fileStem(name) ? undefined : "no_keys";
   if (!mentions(section, "configserver:")) return undefined;
