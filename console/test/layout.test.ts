@@ -65,7 +65,7 @@ test("the tables of all pages are readable at 1024 and 1280 pixels", async (t) =
 test("the page Instances shows the whole name of a config", async () => {
   const key = "staging/order-service/default/application-datasource.yaml";
   await node.publish(key, "pool: 5\n");
-  await node.read(key);
+  await node.read(key, "orders-1");
   for (const width of [1280, 390]) {
     const page = await console.open("/instances", { width });
     assert.equal(

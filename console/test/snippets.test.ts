@@ -29,7 +29,7 @@ function render(section: string, syntax: string, more = {}) {
 }
 
 const run = (script: string) =>
-  execFileSync("bash", ["-euc", script], {
+  execFileSync("bash", ["--norc", "-euc", script], {
     cwd: node.directory,
     env: { PATH: `${dirname(binaryPath)}:${process.env["PATH"]}`, HOME: node.directory, CONFIG_CENTER_TOKEN: token },
     encoding: "utf8",
