@@ -136,7 +136,7 @@ def test_records_every_change_of_a_user_or_access_key(node, admin, app):
         "for the pods",
     )
     assert do("key.revoke", access_key["id"], "DELETE", f"/v1/keys/{access_key['id']}")[:2] == (
-        {"revoked": False},
+        created["after"] | {"created_by": "admin", "revoked": False},
         {"revoked": True},
     )
 

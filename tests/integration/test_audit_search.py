@@ -35,7 +35,10 @@ def test_shows_that_a_guard_has_changed_without_its_address_token_or_query(admin
     set_guard(None)
     added = set_guard({"prometheus_url": f"{GUARD}/hidden-1", "query": "hidden_errors > 0", "token": "hidden-token"})
     assert added == {"guard": "prometheus", "guard_on_failure": "pause"}
-    assert set_guard({"prometheus_url": f"{GUARD}/hidden-2", "token": "hidden-token"})["guard_address_or_token"] == "changed"
+    assert (
+        set_guard({"prometheus_url": f"{GUARD}/hidden-2", "token": "hidden-token"})["guard_address_or_token"]
+        == "changed"
+    )
     assert set_guard({"query": "hidden_errors > 1"})["guard_query"] == "changed"
     assert set_guard({"on_failure": "stop"}) == {"guard_on_failure": "stop"}
     assert set_guard(None) == {"guard": None, "guard_on_failure": None, "weakened": ["steps"]}

@@ -553,6 +553,10 @@ def test_the_archived_records_of_an_application_include_its_changes(make_archivi
     admin.put("/v1/users/mei", {"password": "correct horse battery"}, expect=201)
     admin.post("/v1/teams/sales/members", {"user": "mei"}, expect=(200, 201))
     wait_until_archived(admin)
+
+    def source(query):
+        return admin.get("/v1/audit", query=query, expect=200).headers["X-Config-Source"]
+
     of_shop = ["application.update", "change.open", "application.create"]
     for query, actions in (
         ({"target": "shop"}, of_shop),
@@ -560,7 +564,7 @@ def test_the_archived_records_of_an_application_include_its_changes(make_archivi
         ({"team": "sales"}, ["team.add_member", of_shop[0], "team.create", *of_shop[1:]]),
         ({"team": "sales", "target": "dev"}, ["change.open"]),
     ):
-        assert admin.get("/v1/audit", query=query, expect=200).headers["X-Config-Source"] == "primary"
+        wait_until(lambda query=query: source(query) == "primary", "the archive answers")
         assert [record["action"] for record in admin.items("/v1/audit", limit=1, **query)] == actions
 
 
