@@ -115,7 +115,7 @@ test("a new user's password is shown once, and can be changed by its owner", asy
   await login.getByRole("textbox", { name: "Password" }).fill("a sentence of my own");
   await wangs.keyboard.press("Enter");
   await login.getByRole("alert").getByText("your account may be disabled").waitFor();
-  await login.getByRole("button", { name: "Log in as another user" }).click();
+  await login.getByRole("button", { name: "Switch user" }).click();
   await wangs.getByRole("heading", { name: "Log in to config-center" }).waitFor();
 });
 
@@ -269,9 +269,18 @@ test("a team's administrator finds its records, with their values and authors, a
   const freezes = [{ from: "2098-01-01T12:00:00Z", until: "2099-01-01T12:00:00Z", reason: "sale" }];
   await node.request("PUT", "teams/cash/rules/staging", { freezes });
   for (const path of ["first", "second"])
-    await node.request("PUT", "notifications/cash", { team: "cash", events: ["key-expiry"], address: `https://hooks.example/${path}` });
+    await node.request("PUT", "notifications/cash", {
+      team: "cash",
+      events: ["key-expiry"],
+      address: `https://hooks.example/${path}`,
+    });
   const change = { title: "Faster", edits: [{ address: key, content: "a: 1\n" }] };
-  const { number, revision } = await node.request<{ number: number; revision: number }>("POST", "changes", change, await node.logIn("lead", password));
+  const { number, revision } = await node.request<{ number: number; revision: number }>(
+    "POST",
+    "changes",
+    change,
+    await node.logIn("lead", password),
+  );
   await node.request("POST", `changes/${number}/publish`, { revision });
 
   const page = await console.open("/audit", { username: "lead", password });

@@ -82,7 +82,9 @@ export default function ImportDialog({ app: fixedApp, onClose }: { app?: string;
     .map(({ address }) => parseAddress(address))
     .filter((config) => config.cluster !== "default")
     .map((config) => `${config.app}/${config.cluster}`);
-  const newClusters = [...new Set(reached)].filter((name) => !destination.existingClusters.has(name)).map((name) => `${env}/${name}`);
+  const newClusters = [...new Set(reached)]
+    .filter((name) => !destination.existingClusters.has(name))
+    .map((name) => `${env}/${name}`);
   const areClustersConfirmed = newClusters.length === 0 || confirmedClusters === newClusters.join();
   const chooseOthers = () => {
     for (const mutation of [read, run]) mutation.reset();
@@ -97,7 +99,11 @@ export default function ImportDialog({ app: fixedApp, onClose }: { app?: string;
       <Stack gap="md">
         <DestinationFields destination={destination} onChange={(changed) => setChoices({ ...choices, ...changed })} />
         {!tree && <FileDropzone onSelect={read.mutate} />}
-        {read.error && <Alert color="failure" py="xs">{t("unreadable")}</Alert>}
+        {read.error && (
+          <Alert color="failure" py="xs">
+            {t("unreadable")}
+          </Alert>
+        )}
         {arranged && isEmpty && (
           <Alert color="yellow" py="xs">
             {fixedApp && layout === "applications" ? t("none_of_app", { app: fixedApp }) : t("no_files")}

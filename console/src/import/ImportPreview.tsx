@@ -55,7 +55,10 @@ export function ImportPreview({ result, arranged, skipped, application }: Props)
   };
   // Of exports of other products the node alone knows what becomes what.
   const findFile = (address: string) => {
-    const path = address.split("/").slice(application ? 2 : 1).join("/");
+    const path = address
+      .split("/")
+      .slice(application ? 2 : 1)
+      .join("/");
     const content = arranged.files.get(path);
     return content && { content, source: arranged.sourceOf(path) };
   };
@@ -95,14 +98,16 @@ export function ImportPreview({ result, arranged, skipped, application }: Props)
             <Table.Thead>
               <Table.Tr>
                 <Table.Th>{t("destination")}</Table.Th>
-                <Table.Th w={110} visibleFrom="xs">{t("format")}</Table.Th>
+                <Table.Th w={110} visibleFrom="xs">
+                  {t("format")}
+                </Table.Th>
                 <Table.Th w={100}>{t("change")}</Table.Th>
               </Table.Tr>
             </Table.Thead>
             <Table.Tbody>
               {visible.map(({ key, kind, note, baseRelease }) => {
                 const file = findFile(key);
- const content = kind === "changed" ? file?.content : undefined;
+                const content = kind === "changed" ? file?.content : undefined;
                 return (
                   <Fragment key={key}>
                     <Table.Tr>
@@ -111,18 +116,20 @@ export function ImportPreview({ result, arranged, skipped, application }: Props)
                           <Anchor
                             component="button"
                             inherit
- ta="start"
+                            ta="start"
                             aria-expanded={open === key}
                             onClick={() => setOpen(open === key ? undefined : key)}
                           >
                             {key}
                           </Anchor>
                         ) : (
-key
-)}
-{file && file.source !== parseAddress(key).name && (
-<Text size="xs" c="dimmed">{t("source", { path: file.source })}</Text>
-)}
+                          key
+                        )}
+                        {file && file.source !== parseAddress(key).name && (
+                          <Text size="xs" c="dimmed">
+                            {t("source", { path: file.source })}
+                          </Text>
+                        )}
                       </Table.Td>
                       <Table.Td visibleFrom="xs">{note}</Table.Td>
                       <Table.Td>

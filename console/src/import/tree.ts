@@ -36,12 +36,16 @@ const isApolloNamespace = (path: string) => /^([^/]+\/)?([^/]+)\/[^/]+\/\2\+[^/+
 function isForeignExport(files: Files) {
   if (files.has(manifestName)) return false;
   const configs = significantPaths(files).filter((path) => !path.endsWith(".metadata"));
-  return files.has(".metadata.yml") || files.has(".meta.yml") || (configs.length > 0 && configs.every(isApolloNamespace));
+  return (
+    files.has(".metadata.yml") || files.has(".meta.yml") || (configs.length > 0 && configs.every(isApolloNamespace))
+  );
 }
 
 // Returns the entries in a directory, by their paths within it.
 const within = <T>(directory: string, entries: Iterable<[string, T]>) =>
-  [...entries].filter(([path]) => path.startsWith(directory)).map(([path, value]) => [path.slice(directory.length), value] as [string, T]);
+  [...entries]
+    .filter(([path]) => path.startsWith(directory))
+    .map(([path, value]) => [path.slice(directory.length), value] as [string, T]);
 
 // The node reports a manifest that is invalid, so it stays among the files.
 function takeManifest(files: Files): Manifest | undefined {

@@ -35,7 +35,7 @@ export function useDestination(tree: Tree | undefined, fixedApp: string | undefi
     ...clustersQuery(env, application && applications.includes(application) ? application : undefined),
     enabled: tree !== undefined && env !== "" && !applicationList.isPending && (!needsApplication || !!application),
   });
-  const own = existing.data?.filter((item) => item.application === application).map(({ name }) => name) ?? [];
+  const own = existing.data?.filter((item) => item.application === application).map((item) => item.cluster) ?? [];
   const namedCluster = pick(tree?.cluster, own);
   const clusters = layout === "names" ? [...new Set(["default", ...own, ...namedCluster])] : [];
   return {
@@ -46,7 +46,7 @@ export function useDestination(tree: Tree | undefined, fixedApp: string | undefi
     isComplete: existing.isSuccess,
     error: existing.error,
     // The clusters of the environment that the import can reach, as "application/cluster".
-    existingClusters: new Set(existing.data?.map((item) => `${item.application}/${item.name}`)),
+    existingClusters: new Set(existing.data?.map((item) => `${item.application}/${item.cluster}`)),
     options: {
       environments,
       applications: needsApplication ? [...new Set([...applications, ...namedApplication])] : undefined,

@@ -24,7 +24,14 @@ import classes from "./Audit.module.css";
 import { RecordDetails } from "./RecordDetails";
 import { Filters } from "./Filters";
 import { ScopePicker } from "./ScopePicker";
-import { findPeople, isEmergency, useAuditRecords, formatReason, type AuditRecord, type Filters as Values } from "./records";
+import {
+  findPeople,
+  isEmergency,
+  useAuditRecords,
+  formatReason,
+  type AuditRecord,
+  type Filters as Values,
+} from "./records";
 import { exportRecords } from "./export";
 import { messages } from "./messages";
 
@@ -83,7 +90,9 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
           <div className={classes.target}>{record.target}</div>
           {findPeople(record).length > 0 && (
             <Text size="sm" c="dimmed">
-              {findPeople(record).map(({ role, name }) => t(`named_${role}`, { name })).join(" · ")}
+              {findPeople(record)
+                .map(({ role, name }) => t(`named_${role}`, { name }))
+                .join(" · ")}
             </Text>
           )}
           {formatReason(record) && (

@@ -37,7 +37,11 @@ function format(name: string, value: unknown, wording: Wording): string {
 export function listChangedValues(before: Values | undefined, after: Values | undefined, wording: Wording) {
   // Where both sides describe the record, a switch that is off is left out.
   const text = (name: string, side: Values | undefined, other: Values | undefined) =>
-    format(name, side && !("revoked" in side) && other?.[name] === true ? (side[name] ?? false) : side?.[name], wording);
+    format(
+      name,
+      side && !("revoked" in side) && other?.[name] === true ? (side[name] ?? false) : side?.[name],
+      wording,
+    );
   const hidden = (name: string, how: "changed" | "removed") => ({
     name,
     before: wording.word("hidden"),
@@ -53,5 +57,7 @@ export function listChangedValues(before: Values | undefined, after: Values | un
     .filter((row) => row.before !== row.after);
   // A content of the same size would otherwise look unchanged. A release has its keys shown.
   const isEdited = before?.["sha256"] && after?.["sha256"] && before["sha256"] !== after["sha256"];
-  return isEdited && !after["version"] ? [{ name: "content", before: "", after: wording.word("changed") }, ...rows] : rows;
+  return isEdited && !after["version"]
+    ? [{ name: "content", before: "", after: wording.word("changed") }, ...rows]
+    : rows;
 }

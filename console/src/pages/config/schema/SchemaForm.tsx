@@ -4,7 +4,14 @@ import { useMutation, useQueryClient } from "@tanstack/react-query";
 
 import { formatError } from "../../../api/errors";
 import { formatAddress, parseAddress, type ConfigAddress } from "../../../api/address";
-import { deleteSchema, inferSchema, matchesPattern, putSchema, type SavedSchema, type SchemaInfo } from "../../../api/schemas";
+import {
+  deleteSchema,
+  inferSchema,
+  matchesPattern,
+  putSchema,
+  type SavedSchema,
+  type SchemaInfo,
+} from "../../../api/schemas";
 import { ErrorAlert } from "../../../components/ErrorAlert";
 import { ConfigLink } from "../../../components/links";
 import { notifyError, notifyWarning } from "../../../components/notify";
@@ -62,7 +69,8 @@ export function SchemaForm({ address, schema, text, onClose }: Props) {
   const replaced = schema?.pattern === pattern ? schema : undefined;
   const isMismatch = !replaced && !matchesPattern(pattern, address);
   const check = useMutation({
-    mutationFn: (checked: { pattern: string; text: string }) => putSchema(checked.pattern, checked.text, replaced, true),
+    mutationFn: (checked: { pattern: string; text: string }) =>
+      putSchema(checked.pattern, checked.text, replaced, true),
   });
   const isViolated = (check.data?.unsatisfied ?? 0) > 0 && check.variables?.pattern === pattern;
   const save = useMutation({
@@ -83,7 +91,10 @@ export function SchemaForm({ address, schema, text, onClose }: Props) {
     const written = current();
     if (isViolated && check.variables?.text === written) return save.mutate(written);
     start(() =>
-      check.mutate({ pattern, text: written }, { onSuccess: ({ unsatisfied }) => unsatisfied === 0 && save.mutate(written) }),
+      check.mutate(
+        { pattern, text: written },
+        { onSuccess: ({ unsatisfied }) => unsatisfied === 0 && save.mutate(written) },
+      ),
     )();
   };
   const error = save.error ?? check.error ?? propose.error;
@@ -120,7 +131,12 @@ export function SchemaForm({ address, schema, text, onClose }: Props) {
         <Button variant="default" onClick={onClose}>
           {t("cancel")}
         </Button>
-        <Button variant="default" onClick={start(() => check.mutate({ pattern, text: current() }))} disabled={isMismatch} loading={check.isPending}>
+        <Button
+          variant="default"
+          onClick={start(() => check.mutate({ pattern, text: current() }))}
+          disabled={isMismatch}
+          loading={check.isPending}
+        >
           {t("check")}
         </Button>
         <Button onClick={() => !check.isPending && checkAndSave()} disabled={isMismatch} loading={save.isPending}>

@@ -87,7 +87,15 @@ function Schema({ address, schema, canChange }: { address: ConfigAddress; schema
 
 // A schema whose pattern has a typo holds for no config, so it is on no tab of its own. It is here if it is for this
 // application, or for one without configs.
-function OtherSchemas({ address, schemas, canChange }: { address: ConfigAddress; schemas: SchemaInfo[]; canChange: boolean }) {
+function OtherSchemas({
+  address,
+  schemas,
+  canChange,
+}: {
+  address: ConfigAddress;
+  schemas: SchemaInfo[];
+  canChange: boolean;
+}) {
   const t = useMessages(messages);
   const [isOpen, setOpen] = useState(false);
   const applications = useQuery(applicationsQuery).data;
@@ -105,7 +113,10 @@ function OtherSchemas({ address, schemas, canChange }: { address: ConfigAddress;
         {t("others", { count: others.length })}
       </Text>
       <Stack gap="md" mt="sm">
-        {isOpen && others.map((schema) => <Schema key={schema.pattern} address={address} schema={schema} canChange={canChange} />)}
+        {isOpen &&
+          others.map((schema) => (
+            <Schema key={schema.pattern} address={address} schema={schema} canChange={canChange} />
+          ))}
       </Stack>
     </details>
   );
@@ -151,7 +162,11 @@ export default function SchemaTab({
       ) : (
         add && <Group justify="flex-end">{add}</Group>
       )}
-      <OtherSchemas address={address} schemas={data.filter((schema) => !result.includes(schema))} canChange={canChange} />
+      <OtherSchemas
+        address={address}
+        schemas={data.filter((schema) => !result.includes(schema))}
+        canChange={canChange}
+      />
     </Stack>
   );
 }
