@@ -26,7 +26,7 @@ import { ErrorAlert } from "../../components/ErrorAlert";
 import { formatActor } from "../../components/names";
 import { formatDateTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
-import { RollbackButton } from "../../rollback/RollbackButton";
+import { RollbackButton, RollbackDialog } from "../../rollback/RollbackButton";
 import { PublishDialog, type PublishAction } from "./PublishDialog";
 import { Reviewers } from "./Reviewers";
 import { messages } from "./messages";
@@ -88,6 +88,7 @@ export function Actions({ ref, change, isShown, onEdit }: Props) {
   const navigate = useNavigate();
   const [text, setText] = useTypedText("review");
   const [dialog, setDialog] = useState<PublishAction>();
+  const [isRollingBack, setRollingBack] = useState(false);
   const [confirming, setConfirming] = useState<"close" | "stop">();
   // The page follows the change, but an approval is of contents that the user has had time to read.
   const [seen, setSeen] = useState(change.revision);
@@ -184,6 +185,7 @@ export function Actions({ ref, change, isShown, onEdit }: Props) {
         return null;
     }
   };
+  const isUndo = change.kind === "rollback";
   const buttons = [
     emergencies.length > 0 && (
       <Menu key="emergencies" position="top-end">
@@ -208,7 +210,8 @@ export function Actions({ ref, change, isShown, onEdit }: Props) {
       <RollbackButton
         key="roll_back"
         change={change.number}
-        isUndo={change.kind === "rollback"}
+        isUndo={isUndo}
+        onOpen={() => setRollingBack(true)}
         variant={isFailing(change) ? "filled" : "default"}
       />
     ),
@@ -219,7 +222,7 @@ export function Actions({ ref, change, isShown, onEdit }: Props) {
 
   // A text that can no longer be sent stays, so that it can be copied.
   const hasField = canComment || text !== "";
-  if (!hasField && state !== "open" && buttons.length === 0) return <Reviewers change={change} />;
+  if (!hasField && state !== "open" && buttons.length === 0 && !isRollingBack) return <Reviewers change={change} />;
   return (
     <Paper ref={ref} withBorder component="section" aria-label={t("actions")} style={{ scrollMarginTop: 72 }}>
       {(hasField || state === "open" || Boolean(change.approvals?.length)) && (
@@ -267,6 +270,7 @@ export function Actions({ ref, change, isShown, onEdit }: Props) {
         </Group>
       </Group>
       {dialog && <PublishDialog change={change} action={dialog} onClose={() => setDialog(undefined)} />}
+      {isRollingBack && <RollbackDialog change={change.number} isUndo={isUndo} onClose={() => setRollingBack(false)} />}
     </Paper>
   );
 }
