@@ -63,7 +63,7 @@ for (const language of ["en", "zh"] as const)
     const page = await console.open("/", { language });
     await page.getByText("2099-01-01 08:00:00 UTC+8").waitFor();
     // Here the time is in a sentence of the node.
-    const number = await console.node.openChange(`prod/shop/default/${language}.yaml`, "a: 1\n", {});
+    const number = await console.node.openChange(`prod/shop/default/${language}.yaml`, "a: 1\n", { title: "t" });
     await goTo(page, `/changes/${number}`);
     await page.getByText("2099-01-01 08:00:00 UTC+8").first().waitFor();
     assert.equal(await page.getByText("2099-01-01T").count(), 0);

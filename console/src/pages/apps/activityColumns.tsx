@@ -72,6 +72,7 @@ export function useActivityColumns(rowCount: number): Column<Schemas["Applicatio
     {
       id: "changes",
       title: t("changes"),
+      width: 240,
       stacked: true,
       sortValue: ({ name }) => listChanges(name)?.length ?? 0,
       cell: ({ name }) =>

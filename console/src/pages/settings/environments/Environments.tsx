@@ -278,11 +278,11 @@ export default function Environments() {
     {
       id: "steps",
       title: t("steps"),
-      width: 112,
+      width: 124,
       stacked: true,
       cell: (environment) => <RequiredSteps {...environment} />,
     },
-    { id: "freezes", title: t("freezes"), width: 112, cell: (environment) => <FreezeEditor {...environment} /> },
+    { id: "freezes", title: t("freezes"), width: 104, cell: (environment) => <FreezeEditor {...environment} /> },
     {
       id: "quick",
       title: t("quick"),
