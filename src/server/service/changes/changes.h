@@ -47,7 +47,7 @@ std::vector<ProposedEdit> to_proposed_edits(std::vector<contract::EditRequest> r
 
 // Opens a change for review, or updates an open one. Contents are checked as for publishing. In place of a new change,
 // one with equal edits is updated if it was sent back, or if the caller is an access key and has opened it, because
-// each run of a pipeline may have another title.
+// each run of a pipeline may have another title. So is an equal rollback that the caller has already requested.
 Task<Result<ChangeResult>> put_change(ServiceContext& services, const RequestContext& ctx, ChangeUpdate update);
 // Like put_change(), but can copy the edits of another change. With `targeting`, it starts a gray release instead.
 Task<Result<ChangeResult>> open_change(ServiceContext& services, const RequestContext& ctx,

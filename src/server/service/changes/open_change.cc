@@ -89,7 +89,7 @@ Result<Change> find_equal_change(const state::Queries& queries, const encryption
     // The result must not confirm a guess of a secret content.
     const bool is_known = (!old.masked && !secret.contains(old.address)) || can_reveal_secret(caller, old.address) ||
                           (caller.matches_actor(old.author) && edit.draft_revision() == 0);
-    return is_known && edit.remove() == old.remove && edit.rolled_back_from() == 0 && old.rolled_back_from == 0 &&
+    return is_known && edit.remove() == old.remove && edit.rolled_back_from() == old.rolled_back_from &&
            (edit.has_secret() ? std::optional(edit.secret()) : std::nullopt) == old.secret &&
            (old.remove || edit.format() == to_string(old.format));
   };
@@ -107,7 +107,13 @@ Result<Change> find_equal_change(const state::Queries& queries, const encryption
   TRY(const auto active, queries.list_active_changes(first.environment(), first.application()));
   for (const Change& candidate : active) {
     const bool is_own_run = caller.kind == identity::Caller::Kind::access_key && caller.matches_actor(candidate.author);
-    if (candidate.state != ChangeState::open || (!candidate.sent_back && !is_own_run)) continue;
+    // A rollback is the same only if it also stops the same gray releases, for which it may have been approved.
+    const bool is_reusable = payload.edits(0).rolled_back_from() == 0
+                                 ? candidate.sent_back || is_own_run
+                                 : caller.matches_actor(candidate.author) &&
+                                       std::ranges::equal(payload.supersedes(), candidate.supersedes, {},
+                                                          [](ChangeNumber number) { return std::to_string(number); });
+    if (candidate.state != ChangeState::open || !is_reusable) continue;
     if (!all_edits_match(payload, candidate, is_comparable)) continue;
     // NOLINTNEXTLINE(cppcoreguidelines-slicing): only the stored change is needed
     TRY(Change change, queries.get_change(candidate.number, {}, make_visibility_filter(ctx, Permission::edit_draft)));

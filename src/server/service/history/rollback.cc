@@ -91,30 +91,6 @@ Task<Result<ReleasePtr>> load_rollback_target(ServiceContext& services, const Re
       errors::RollbackVersionNotFound{.key = latest->address_text, .version = number, .newest = latest->number});
 }
 
-// Returns the open change in which the caller has already asked for this rollback, or 0.
-ChangeNumber find_same_rollback_request(const ServiceContext& services, const RequestContext& ctx,
-                                        const std::vector<Change>& active, const ChangeUpdate& update) {
-  for (const Change& change : active) {
-    const auto is_in_change = [&](const ProposedEdit& proposed) {
-      const ReleasePtr current = find_release_or_tombstone(services, proposed.address);
-      const auto* const restored = std::get_if<RestoredRelease>(&proposed.source);
-      return std::ranges::any_of(change.edits, [&](const Edit& edit) {
-        return edit.address == proposed.address && edit.rolled_back_from == proposed.rolled_back_from &&
-               (restored != nullptr ? edit.sha256 == restored->release->sha256 : edit.remove) &&
-               edit.base_revision == (current->deleted ? 0 : current->revision);
-      });
-    };
-    const auto is_superseded = [&](ChangeNumber number) {
-      return std::ranges::count(change.supersedes, std::to_string(number)) != 0;
-    };
-    if (change.state == ChangeState::open && !change.sent_back && change.author == ctx.caller->name &&
-        change.edits.size() == update.edits.size() && std::ranges::all_of(update.edits, is_in_change) &&
-        change.supersedes.size() == update.supersedes.size() && std::ranges::all_of(update.supersedes, is_superseded))
-      return change.number;
-  }
-  return 0;
-}
-
 // A rollback must not stop a change that its preview has not shown.
 Result<> check_stops_previewed(const RollbackPlan& plan, std::optional<Revision> previewed) {
   for (const Change& change : plan.in_progress) {
@@ -221,12 +197,6 @@ Task<Result<PublishResult>> open_rollback_changes(ServiceContext& services, cons
   }
   PublishResult result{.published = {}, .dry_run = ctx.dry_run};
   for (auto& [scope, update] : updates) {
-    CO_TRY(const auto active, co_await query_state(services, ctx, WorkKind::sql_query,
-                                                   &state::Queries::list_active_changes, scope.first, scope.second));
-    if (const ChangeNumber number = find_same_rollback_request(services, ctx, active, update); number != 0) {
-      result.changes.push_back({.number = number, .environment = scope.first, .application = scope.second});
-      continue;
-    }
     RequestContext part = ctx;
     if (!part.idempotency_key.empty() && !result.changes.empty())
       part.idempotency_key += fmt::format("-{}", result.changes.size());
