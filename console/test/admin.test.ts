@@ -269,19 +269,13 @@ test("a team's administrator finds its records, with their values and authors, a
   const freezes = [{ from: "2098-01-01T12:00:00Z", until: "2099-01-01T12:00:00Z", reason: "sale" }];
   await node.request("PUT", "teams/cash/rules/staging", { freezes });
   for (const path of ["first", "second"])
-    await node.request("PUT", "notifications/cash", {
+    await node.request("PUT", "notifications/subscriptions/cash", {
       team: "cash",
       events: ["key-expiry"],
       address: `https://hooks.example/${path}`,
     });
-  const change = { title: "Faster", edits: [{ address: key, content: "a: 1\n" }] };
-  const { number, revision } = await node.request<{ number: number; revision: number }>(
-    "POST",
-    "changes",
-    change,
-    await node.logIn("lead", password),
-  );
-  await node.request("POST", `changes/${number}/publish`, { revision });
+  const number = await node.openChange(key, "a: 1\n", { title: "Faster" }, await node.logIn("lead", password));
+  await node.request("POST", `changes/${number}/publish`, {});
 
   const page = await console.open("/audit", { username: "lead", password });
   await page.getByRole("link", { name: "cash", exact: true }).click();

@@ -8,7 +8,7 @@ import { dependsOn, dependsOnListed, type ChangeEvent } from "../src/api/depende
 import { changesSince, createQueryRefresher } from "../src/api/liveUpdates.ts";
 import { setUpConsole } from "./console.ts";
 import { eventually } from "./node.ts";
-import { waitForIdle } from "./idle.ts";
+import { goTo, waitForIdle } from "./idle.ts";
 
 const console = setUpConsole({
   prepare: async (node) => {
@@ -183,4 +183,17 @@ test("what the node records without a commit appears on an open page", async () 
   const { page } = await openIdle("/audit?action=config.reveal");
   await node.request("GET", "configs/prod/shop/default/secret.yaml");
   await page.getByText("secret.yaml").first().waitFor();
+
+  let failing: object | undefined = { reason: "refused", attempts: 1, since: new Date().toISOString() };
+  await page.route(/\/v1\/notifications\/subscriptions\?/, (route) =>
+    route.fulfill({
+      json: { items: [{ name: "ops", form: "webhook", address: "", events: [], scopes: [], failing }] },
+    }),
+  );
+  await goTo(page, "/settings?tab=notifications");
+  const state = page.getByText(/^failing$/i);
+  await state.waitFor();
+  failing = undefined;
+  await state.waitFor({ state: "detached" });
+  await page.getByRole("row", { name: /ops/ }).waitFor();
 });

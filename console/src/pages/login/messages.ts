@@ -13,7 +13,7 @@ export const messages = defineMessages("login", {
     again_help:
       "It has expired, or an administrator has reset your password or disabled your account. If you log in again, your edits are safe, and your last action will be completed.",
     maybe_disabled: "If both are right, your account may be disabled: ask an administrator.",
-    switch_user: "Log in as another user",
+    switch_user: "Switch user",
     still_logged_in: "You are still logged in: {{reason}}",
     other: "{{other}} has logged in",
     other_help:
@@ -50,7 +50,7 @@ export const messages = defineMessages("login", {
     again_help:
       "登录已过期，或管理员重置了您的密码、停用了您的账号。重新登录后，已输入的内容不会丢失，刚才的操作会继续完成。",
     maybe_disabled: "如果两者都正确，您的账号可能已被停用，请联系管理员。",
-    switch_user: "以其他用户登录",
+    switch_user: "切换用户",
     still_logged_in: "您仍处于登录状态：{{reason}}",
     other: "{{other}} 已登录",
     other_help:
