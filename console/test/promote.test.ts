@@ -81,9 +81,10 @@ test("a promotion keeps the edits of the draft, and the comments and keys of the
   const row = (key: string) => page.getByRole("dialog").getByRole("group", { name: key, exact: true });
   await row("mine").getByText("Already in your draft in prod").waitFor();
   await row("own").getByText("Only in prod").waitFor();
-  for (const key of ["DBPASS", "REDISHOST"]) await row(key).getByRole("checkbox", { checked: false }).waitFor();
-  await row("Conflict: allowed").getByRole("button", { name: /^Keep/ }).click();
-  await row("Conflict: allowed").waitFor({ state: "detached" });
+  for (const key of ["DBPASS", "REDISHOST", "allowed"]) {
+    await row(`Conflict: ${key}`).getByRole("button", { name: "Keep as in prod" }).click();
+    await row(`Conflict: ${key}`).waitFor({ state: "detached" });
+  }
   await page.getByRole("button", { name: "Save as drafts" }).click();
   await page.getByText("1 draft saved in prod").waitFor();
   assert.equal(
