@@ -13,7 +13,6 @@ def test_cards_show_postgresql_redis_and_an_object_store(make_postgres, make_red
         **postgres.settings(),
         **redis.settings(),
         **{f"backup_storage_{name}": value for name, value in storage.items()},
-        "backup_schedule_enabled": "true",
     }
     replica.kill()
     run_browser_tests(

@@ -1,13 +1,21 @@
 // The cards of Nodes with a real PostgreSQL, Redis and object store, for tests/backends/test_console.py.
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
 import { test } from "node:test";
 
 import { setUpConsole } from "../console.ts";
+import { binaryPath, type Node } from "../node.ts";
 import { facts, settings } from "./settings.ts";
 
 const console = setUpConsole({
   settings,
   cluster: false,
-  prepare: (node) => node.publish("dev/shop/default/a.yaml", "a: 1\n"),
+  prepare: async (node) => {
+    await node.publish("dev/shop/default/a.yaml", "a: 1\n");
+    const env = { ...process.env, ...settings, DATA_DIR: join((node as Node).directory, "data") };
+    const backup = (...words: string[]) => execFileSync(binaryPath, ["backup", ...words], { env, encoding: "utf8" });
+    backup("verify", (JSON.parse(backup("create", "-o", "json")) as { name: string }).name);
+  },
 });
 
 test("the cards show what each server has, and which server does not respond", async () => {
