@@ -59,8 +59,13 @@ export function useUnconfirmedWriteNotices() {
           color: outcomeColors[outcome],
           withBorder: true,
           autoClose: false,
-          title: label,
-          message: translate(messages)(`write_${outcome}`),
+          // Below a `title`, the message would be too pale to read.
+          message: (
+            <>
+              {label && <b style={{ display: "block" }}>{label}</b>}
+              {translate(messages)(`write_${outcome}`)}
+            </>
+          ),
         });
       }),
     [],
