@@ -1,11 +1,11 @@
 import { Box, Text, Title } from "@mantine/core";
 
 import type { Change, TimelineEvent } from "../../api/changes";
+import { formatError } from "../../api/errors";
 import { ChangeLink } from "../../components/changes/ChangeLink";
 import { Actor } from "../../components/names";
 import { RelativeTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
-import { localizeTimes } from "../../i18n/time";
 import { messages } from "./messages";
 import { startsThread, CommentText, CommentThread } from "./CommentThread";
 
@@ -27,6 +27,9 @@ function Entry({ change, event }: { change: Change; event: TimelineEvent }) {
   const step =
     event !== change.events?.findLast(setsAudience) ? "event_earlier_step" : some ? "event_step_of" : "event_step";
   const other = ["roll_back", "wait"].includes(action) && /^\d+$/.test(text) ? Number(text) : 0;
+  const isFromNode = action === "schedule" || action === "fail";
+  // An event has only the English sentence, but the change has its latest problem in a form that can be translated.
+  const problem = text === change.problem ? change.problem_error : undefined;
   const isStop = text.startsWith("{") && ["pause", "stop", "fail", "roll_back"].includes(action);
   return (
     <>
@@ -50,9 +53,7 @@ function Entry({ change, event }: { change: Change; event: TimelineEvent }) {
       </Text>
       {text && !isStep && !isStop && !other && (
         <Box ml="md">
-          <CommentText
-            event={action === "schedule" || action === "fail" ? { ...event, text: localizeTimes(text) } : event}
-          />
+          <CommentText event={isFromNode ? { ...event, text: formatError(problem ?? { message: text }) } : event} />
         </Box>
       )}
     </>
