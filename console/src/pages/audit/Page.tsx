@@ -45,7 +45,7 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
     {
       id: "time",
       title: t("time"),
-      width: 252,
+      width: 160, // The time takes two lines, so that the action and the target have room at 1024 pixels.
       mobileWidth: 164,
       wrap: true,
       cell: (record) => {
@@ -66,11 +66,11 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
         );
       },
     },
-    { id: "actor", title: t("who"), width: 128, hideOnMobile: true, cell: (record) => record.actor },
+    { id: "actor", title: t("who"), width: 110, hideOnMobile: true, cell: (record) => record.actor },
     {
       id: "action",
       title: t("action"),
-      width: 190,
+      width: 180,
       hideOnMobile: true,
       cell: (record) => actionName(tAction, record.action),
     },

@@ -13,7 +13,7 @@ export const messages = defineMessages("audit", {
     to: "To",
     anybody: "All users",
     any: "All",
-    target_example: "Application, user or team",
+    target_example: "App, user, team",
     filters: "Filters",
     last_hour: "Last hour",
     only_config_changes: "Config changes only",
