@@ -174,6 +174,13 @@ def test_an_older_backup_gets_the_access_of_the_latest_once_the_data_is_lost(mak
     assert read_status(node, old_key) == 401
     assert Client(node, new_key["key"]).read(ADDRESS).text == "pool: 4\n"
 
+    log_in(node).delete(f"/v1/keys/{new_key['id']}", expect=200)
+    after_restore = cli.json("backup", "create", "--data-dir", node.data)["name"]
+    node.stop()
+    shutil.rmtree(node.data)
+    assert f"as of the later backup {after_restore}" in restore(cli, node, older).stderr
+    assert (read_status(node, old_key), read_status(node, new_key)) == (401, 401)
+
 
 @pytest.mark.parametrize("present", ["running node", "later backup"])
 def test_an_export_from_a_backup_hides_what_has_become_secret_since(make_node, tmp_path, present):

@@ -57,6 +57,11 @@ Result<backup::StorageFileRef> select_latest_backup(const std::vector<backup::St
 
 std::optional<backup::StorageFileRef> find_later_backup(const backup::Manifest& restored,
                                                         const std::vector<backup::StoredBackup>& backups) {
+  // The installation may have been restored since, which has begun another timeline.
+  if (const backup::StoredBackup* const latest = backup::find_latest_backup(backups);
+      latest != nullptr && backup::is_in_timeline_history(latest->manifest->state_summary.timeline, restored) &&
+      latest->manifest->state_summary.position.revision > restored.state_summary.position.revision)
+    return latest->file;
   const auto later = std::ranges::find_if(backups, [&](const backup::StoredBackup& stored) {
     return stored.manifest && stored.manifest->state_summary.timeline.id == restored.state_summary.timeline.id &&
            stored.manifest->state_summary.position.revision > restored.state_summary.position.revision;

@@ -29,7 +29,8 @@ Result<std::vector<backup::StoredBackup>> list_backups_with_any_key(const Settin
 // later file is unreadable, or the backups come from several clusters, such as an original and its clone.
 Result<backup::StorageFileRef> select_latest_backup(const std::vector<backup::StoredBackup>& backups);
 
-// Returns the backup with the highest revision in the timeline of `restored`, if that is another one.
+// Returns the latest backup that descends from `restored`, if that is another one. If timelines have diverged, it is
+// the latest in the timeline of `restored`.
 std::optional<backup::StorageFileRef> find_later_backup(const backup::Manifest& restored,
                                                         const std::vector<backup::StoredBackup>& backups);
 // Looks for one in the storage. If `named` is a file, the storage may be lost, so a failure is only logged.
