@@ -1,5 +1,6 @@
 // What the user did last, and in which dialog. Each write belongs to that action. This is read from the page's events,
 // so that no dialog has to pass it on, and none can forget to.
+import { loginRequiredAt } from "./transport";
 
 export interface UserAction {
   label: string; // of the button, or ""
@@ -12,7 +13,8 @@ let latest: UserAction = { label: "", dialog: undefined, interrupted: [] };
 const waiting = new Set<{ dialog: Element | undefined }>();
 
 function record(event: Event) {
-  if (!(event.target instanceof Element)) return;
+  // A new login only interrupts the action, whose writes must outlast that dialog.
+  if (!(event.target instanceof Element) || loginRequiredAt.get()) return;
   // A node can respond between the two clicks of a double click, and the button is then enabled again.
   if (event instanceof MouseEvent && event.detail > 1 && latest.hasWritten) {
     event.preventDefault();

@@ -1,4 +1,4 @@
-import { use, useMemo, Suspense } from "react";
+import { lazy, use, useMemo, Suspense } from "react";
 import { MantineProvider } from "@mantine/core";
 import { Notifications } from "@mantine/notifications";
 import { QueryClientProvider } from "@tanstack/react-query";
@@ -8,12 +8,13 @@ import { createQueryClient } from "../api/queryClient";
 import { session, type Session } from "../api/session";
 import { useStore } from "../api/store";
 import { useMessages } from "../i18n";
-import { Login } from "../pages/login/Login";
 import { resolveAccessibleColors } from "./contrast";
 import { ServerUnavailable } from "./ServerUnavailable";
 import { router } from "./router";
 import { messages } from "./messages";
 import { createAppTheme } from "./theme";
+
+const Login = lazy(() => import("../pages/login/Login"));
 
 const queryClient = createQueryClient();
 

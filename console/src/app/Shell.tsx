@@ -36,10 +36,10 @@ import { sessionQuery } from "../api/authorization";
 import { useLiveUpdates } from "../api/liveUpdates";
 import { renewSession, session, useUser } from "../api/session";
 import { useStore } from "../api/store";
+import { loginRequiredAt } from "../api/transport";
 import { useNavigation } from "../components/navigation";
 import { getLanguage, languages, setLanguage, useMessages, type Language } from "../i18n";
 import { isAskingBeforeLogout, requestLogout } from "../pages/login/logout";
-import { ReloginDialog } from "../pages/login/ReloginDialog";
 import { openPalette, CommandPalette } from "../palette/CommandPalette";
 import { ConnectionBanner, useUnconfirmedWriteNotices } from "./Connection";
 import { PermissionGate } from "./PermissionGate";
@@ -48,6 +48,7 @@ import { messages } from "./messages";
 import { consoleBasePath, basePath } from "../api/basePath";
 
 const ChangePasswordDialog = lazy(() => import("./ChangePasswordDialog"));
+const ReloginDialog = lazy(() => import("../pages/login/ReloginDialog"));
 const LogoutDialog = lazy(() => import("../pages/login/LogoutDialog"));
 
 function Preferences() {
@@ -171,6 +172,7 @@ export function Shell() {
   const [opened, { toggle, close }] = useDisclosure();
   const isMobile = useMediaQuery("(max-width: 48em)");
   useEffect(close, [path, close]);
+  const needsLogin = useStore(loginRequiredAt) !== null;
   useLiveUpdates();
   useQuery(sessionQuery);
   useSessionRenewal();
@@ -244,7 +246,7 @@ export function Shell() {
         </Suspense>
       </AppShell.Main>
       <CommandPalette />
-      <ReloginDialog />
+      <Suspense fallback={null}>{needsLogin && <ReloginDialog />}</Suspense>
     </AppShell>
   );
 }

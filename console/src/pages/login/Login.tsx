@@ -8,7 +8,7 @@ import { LoginForm } from "./LoginForm";
 import { messages } from "./messages";
 import { consoleBasePath } from "../../api/basePath";
 
-export function Login() {
+export default function Login() {
   const t = useMessages(messages);
   const node = useStore(session);
   return (

@@ -9,7 +9,7 @@ import { LoginForm } from "./LoginForm";
 import { messages } from "./messages";
 
 // Prompts for a new login without unmounting the page. Pending requests resume afterwards (see api/transport.ts).
-export function ReloginDialog() {
+export default function ReloginDialog() {
   const t = useMessages(messages);
   const requiredAt = useStore(loginRequiredAt);
   const { name } = useUser();

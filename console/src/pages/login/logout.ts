@@ -3,9 +3,14 @@ import { formatError } from "../../api/errors";
 import { logOut } from "../../api/session";
 import { createStore } from "../../api/store";
 import { notifyError } from "../../components/notify";
-import { translate } from "../../i18n";
+import { defineMessages, translate } from "../../i18n";
 import { listUnsavedTexts } from "../config/autosave";
-import { messages } from "./messages";
+
+// Apart from messages.ts, which the start page does not load.
+const messages = defineMessages("logout", {
+  en: { still_logged_in: "You are still logged in: {{reason}}" },
+  zh: { still_logged_in: "您仍处于登录状态：{{reason}}" },
+});
 
 // LogoutDialog is open while this is set.
 export const isAskingBeforeLogout = createStore(false);

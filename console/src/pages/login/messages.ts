@@ -14,7 +14,6 @@ export const messages = defineMessages("login", {
       "It has expired, or an administrator has reset your password or disabled your account. If you log in again, your edits are safe, and your last action will be completed.",
     maybe_disabled: "If both are right, your account may be disabled: ask an administrator.",
     switch_user: "Switch user",
-    still_logged_in: "You are still logged in: {{reason}}",
     other: "{{other}} has logged in",
     other_help:
       "This page was opened by {{name}}. Log in as {{name}} to continue. Your edits are safe, and your last action will be completed.",
@@ -51,7 +50,6 @@ export const messages = defineMessages("login", {
       "登录已过期，或管理员重置了您的密码、停用了您的账号。重新登录后，已输入的内容不会丢失，刚才的操作会继续完成。",
     maybe_disabled: "如果两者都正确，您的账号可能已被停用，请联系管理员。",
     switch_user: "切换用户",
-    still_logged_in: "您仍处于登录状态：{{reason}}",
     other: "{{other}} 已登录",
     other_help:
       "此页面由 {{name}} 打开。请以 {{name}} 的身份登录后继续：已输入的内容不会丢失，登录后会继续完成刚才的操作。",
