@@ -4,7 +4,8 @@ import json
 
 import pytest
 
-from harness.changes import open_change, publish
+from harness.changes import open_change, publish, target
+from harness.node import wait_until
 
 GUARD = "http://127.0.0.1:9"  # It is only stored: nothing is published under these rules.
 
@@ -95,3 +96,16 @@ def test_a_search_by_name_finds_only_what_the_caller_may_read(admin, make_user, 
             caller.get("/v1/audit", query=query, expect=403)
     assert found(lead, team=team, target=lead.name) == {("grant.add", lead.name)}
     assert found(publisher, team=team, target=lead.name) == set()
+
+
+def test_a_publish_after_steps_names_the_author_and_the_publisher(admin, make_user, app, team):
+    author, address = make_user("developer", application=app), f"dev/{app}/default/a.yaml"
+    target(admin, open_change(author, address), steps={"percents": [100], "interval": "1s", "then_publish": True})
+    [record] = wait_until(
+        lambda: admin.items("/v1/audit", target=author.name, action="config.publish"), "it is published"
+    )
+    assert (record["actor"], record["after"]["author"], record["after"]["on_behalf_of"]) == (
+        "system",
+        author.name,
+        "admin",
+    )

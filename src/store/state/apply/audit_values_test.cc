@@ -14,7 +14,7 @@ class AuditedValues : public StateTest {
  protected:
   // Returns both sides of the latest record with this action.
   std::string latest(const std::string& action) const {
-    const AuditRecord record = audit_records({.action = action}).at(0);
+    const AuditRecord record = Queries(file).list_audit_records({.action = action}, {}).value().items.at(0);
     return record.before_json + " " + record.after_json;
   }
   void set_guard(const std::string& credentials) {
@@ -35,7 +35,7 @@ class AuditedValues : public StateTest {
     op.set_receiver_type("webhook");
     op.set_language("en");
     op.set_url(std::string(kEncryptedContentMagic) + address);
-    const std::vector<Subscription> stored = queries.list_subscriptions().value();
+    const std::vector<Subscription> stored = Queries(file).list_subscriptions().value();
     op.set_expected_revision(stored.empty() ? 0 : stored.front().revision);
     run_ok(command);
   }
