@@ -128,6 +128,7 @@ AuditValues config_teams(const TeamByConfigName& teams) {
 
 AuditValues names(std::string name, const std::vector<TeamMember>& team_members) {
   std::vector<std::string> all;
+  all.reserve(team_members.size());
   for (const TeamMember& member : team_members)
     all.push_back(member.name);
   return list(std::move(name), all);
