@@ -31,6 +31,8 @@ test("files go to the default cluster, with or without a directory around them",
 test("directories are clusters if one of them is the default", () => {
   assert.deepEqual(names(["shop/default/a.yaml", "shop/eu/a.yaml"]), ["default/a.yaml", "eu/a.yaml"]);
   assert.equal(readTree(toFiles(["shop/default/a.yaml", "mail/default/a.yaml"])).layout, "applications");
+  const withLooseFile = ["default/a.yaml", "eu/a.yaml", "README.md"];
+  assert.deepEqual(names(withLooseFile), withLooseFile);
 });
 
 test("exports of Apollo and Nacos reach the node as they are, also from inside a directory", () => {

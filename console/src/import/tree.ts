@@ -86,8 +86,10 @@ export function readTree(paths: Files): Tree {
 
   // A directory is taken for a cluster only if one beside it is named "default".
   const segments = significantPaths(files).map((path) => path.split("/"));
-  const layouts = (["names", "clusters", "applications"] as const).filter((_, depth) =>
-    segments.every(({ length }) => length > depth),
+  // A loose file beside the clusters, such as a README, is then refused by its name, and moves none of the others.
+  const hasDefaultCluster = segments.some((parts) => parts.length > 1 && parts[0] === "default");
+  const layouts = (["names", "clusters", "applications"] as const).filter(
+    (layout, depth) => segments.every(({ length }) => length > depth) || (layout === "clusters" && hasDefaultCluster),
   );
   const layout = layouts.find((_, depth) => depth > 0 && segments.some((parts) => parts[depth - 1] === "default"));
   const name = directory.slice(0, -1) || undefined;
