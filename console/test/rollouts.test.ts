@@ -144,6 +144,7 @@ test("a bad text stops by itself, the pages say why, and the mended text reaches
   await page.getByText("These are your earlier edits").waitFor();
   await page.locator(".cm-line", { hasText: "pool: 0" }).waitFor();
   await publish(page, 7);
+  await page.waitForURL(/\/changes\/\d+/); // The config's page has the next text too, for the earlier release.
   await page.getByText("Live on 3 of 3 instances").waitFor();
   await page.goBack();
   await page.getByText("Release 2", { exact: false }).first().waitFor();
