@@ -68,7 +68,10 @@ def test_only_a_planned_end_says_goodbye(server, program, status, count):
     ],
 )
 def test_only_an_end_that_is_known_to_be_clean_saves_the_copy(server, tmp_path, end, status, saved):
-    process = start(server, "config_center._snapshot.PUBLISHED_TRIAL = 600\n" + OPEN + "os.read(0, 1)\n" + end)
+    process = start(
+        server,
+        "from config_center import _disk_copy; _disk_copy.PUBLISHED_TRIAL = 600\n" + OPEN + "os.read(0, 1)\n" + end,
+    )
     server.wait_for(applied="1")
     server.publish(n="on trial")
     server.wait_for(applied="2")
@@ -105,7 +108,7 @@ def test_a_child_is_a_process_of_its_own(server, child, end, count):
 
 
 def test_a_child_that_ends_at_once_is_never_heard_of(server):
-    program = "config_center._remote.CHILD_DELAY = 600\n" + CHILD.format("time.sleep(600)")
+    program = "from config_center import _remote; _remote.CHILD_DELAY = 600\n" + CHILD.format("time.sleep(600)")
     program += "child.terminate(); child.join(); subprocess.run('true', preexec_fn=int); os.fork() and os.wait()"
     assert start(server, program).wait(TIMEOUT) == 0
     assert len({request["process"]["id"] for request in server.requests}) == len(goodbyes(server)) == 1

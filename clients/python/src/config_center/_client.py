@@ -1,8 +1,6 @@
 """What a program uses after the start. The real client and the fake share it."""
 
-import asyncio
 import contextlib
-import inspect
 import json
 import logging
 import math
@@ -14,13 +12,13 @@ from typing import Any, Generic, Literal, TypeVar
 
 from ._decode import make_decoder, refusal_reason
 from ._snapshot import RawSnapshot
-from ._errors import CALLBACK_ERRORS, RefusedError
+from ._errors import RefusedError, callback_errors
 from ._keys import KeyUsage
 from ._middleware import Application, wrap_asgi, wrap_wsgi
+from ._options import LOGGER
 from ._redaction import redact
 from ._requests import Counts, Outcome, is_probe
 from ._secrets import secret_texts, takes_any
-from ._settings import LOGGER
 from ._values import Decoder, build_node
 
 T = TypeVar("T")
@@ -46,6 +44,12 @@ class _Listener(Generic[T]):
     lock: threading.RLock = field(default_factory=threading.RLock)
 
 
+def _is_coroutine_function(function: object) -> bool:
+    import inspect  # It takes long, and only a program with a check or a listener needs it.
+
+    return inspect.iscoroutinefunction(function)
+
+
 class Client(Generic[T]):
     """Holds the current config of an application, and is thread-safe.
 
@@ -59,7 +63,7 @@ class Client(Generic[T]):
     _probe_paths: frozenset[str] = frozenset()
 
     def __init__(self, decode: Decoder, check: Callable[[T], object] | None, logger: logging.Logger) -> None:
-        if inspect.iscoroutinefunction(check):
+        if check and _is_coroutine_function(check):
             raise TypeError("The check is a coroutine function, and would never run. Use a plain function.")
         self._decode = decode
         self._check = check
@@ -99,7 +103,7 @@ class Client(Generic[T]):
         An exception refuses the change: the previous value returns, and the listeners that got the new one are called
         with it. In the first call, an exception is reported as a refusal, too, but the value stays.
         """
-        if inspect.iscoroutinefunction(listener):
+        if _is_coroutine_function(listener):
             raise TypeError("The listener is a coroutine function, and would never run. Use `async for` with watch().")
         entry = _Listener(listener)
 
@@ -139,6 +143,8 @@ class Client(Generic[T]):
 
     async def watch(self) -> AsyncGenerator[T, None]:
         """Yields the current value and then each new one, until `close`. A slow consumer skips to the latest."""
+        import asyncio
+
         self._check_process()
         loop, changed = asyncio.get_running_loop(), asyncio.Event()
 
@@ -170,6 +176,8 @@ class Client(Generic[T]):
 
     async def aclose(self) -> None:
         """Closes the client as `close` does, without blocking the event loop."""
+        import asyncio
+
         await asyncio.to_thread(self._close, sys.exc_info()[1])
 
     def __enter__(self: _Self) -> _Self:
@@ -238,7 +246,7 @@ class Client(Generic[T]):
                 raise ValueError(reason)
             if self._check and self._check(value) is False:
                 raise ValueError("the check returned False")
-        except CALLBACK_ERRORS as error:
+        except callback_errors() as error:
             secrets = (
                 text for held in (raw, self._accepted_raw) if held and held.secret for text in secret_texts(held.body)
             )
@@ -263,7 +271,7 @@ class Client(Generic[T]):
             listener.seen = snapshot
             try:
                 listener.callback(snapshot.value)
-            except CALLBACK_ERRORS as error:
+            except callback_errors() as error:
                 self._logger.exception("A listener failed at revision %d", snapshot.revision)
                 # The error's text and the listener's repr can quote values.
                 name = getattr(listener.callback, "__qualname__", type(listener.callback).__name__)

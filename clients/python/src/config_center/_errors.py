@@ -1,7 +1,4 @@
-import asyncio
-
-# What a check or a listener can raise without ending the client's thread. KeyboardInterrupt is left to the program.
-CALLBACK_ERRORS = (Exception, SystemExit, asyncio.CancelledError)
+import sys
 
 
 class Error(Exception):
@@ -30,3 +27,14 @@ class RefusedError(Error):
 
     def __str__(self) -> str:
         return f"The program refused its config: {self.reason}. Publish a corrected config."
+
+
+def cancellation_errors() -> tuple[type[BaseException], ...]:
+    """Returns asyncio's CancelledError if the program can raise it. Importing asyncio would double the start time."""
+    error = getattr(sys.modules.get("asyncio.exceptions"), "CancelledError", None)
+    return (error,) if error else ()
+
+
+def callback_errors() -> tuple[type[BaseException], ...]:
+    """What a check or a listener can raise without ending the client's thread. KeyboardInterrupt is left to the program."""
+    return (Exception, SystemExit, *cancellation_errors())

@@ -1,7 +1,6 @@
 """Tells a planned end of the process from a crash, without changing how the process ends."""
 
 import _thread
-import asyncio
 import atexit
 import functools
 import os
@@ -13,6 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 from . import _uwsgi
+from ._errors import cancellation_errors
 
 GOODBYE_TIMEOUT = 1.0
 
@@ -49,7 +49,7 @@ def is_failing(error: BaseException | None = None) -> bool:
     """Whether the process is ending with an error, or would if nothing caught this one."""
     if isinstance(error, SystemExit):
         return not _is_success(error.code)
-    if error is not None and not isinstance(error, asyncio.CancelledError | GeneratorExit):
+    if error is not None and not isinstance(error, (GeneratorExit, *cancellation_errors())):
         return True
     return is_exiting() and _has_failed()
 

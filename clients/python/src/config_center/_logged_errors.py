@@ -5,7 +5,7 @@ import logging
 import os
 from typing import Any
 
-from ._settings import LOGGER
+from ._options import LOGGER
 
 _OWN_DIRECTORY = os.path.dirname(__file__) + os.sep
 

@@ -3,30 +3,26 @@
 from __future__ import annotations
 
 import _thread
-import asyncio
 import contextlib
 import os
 import threading
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from . import _exits, _logged_errors, _uwsgi
 from ._client import Client, Snapshot, T
-from ._decode import make_decoder
+from ._disk_copy import DiskCopy
 from ._transport import CONNECT_TIMEOUT
-from ._snapshot import DiskCopy, RawSnapshot
+from ._snapshot import RawSnapshot
 from ._errors import RefusedError, RejectedError, UnavailableError
 from ._probes import Probes
 from ._requests import Counts
 from ._restart_keys import RestartKeys
 from ._server_pool import REQUEST_TIMEOUT, PollResult, ServerPool
-from ._settings import Options, Settings
+from ._settings import Settings
 from ._values import Decoder
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 # Most children call exec or _exit sooner than this, and the server never hears of them.
 CHILD_DELAY = 0.25
@@ -34,36 +30,6 @@ LONG_POLL_WAIT = 10
 APPLYING_WAIT = 1
 # Listeners that finish within this time cost no request of their own.
 APPLYING_DELAY = 0.1
-
-
-def open(
-    application: str, type: type[T], *, check: Callable[[T], object] | None = None, **options: Unpack[Options]
-) -> Client[T]:
-    """Returns after the first accepted snapshot. Daemon threads then follow changes, also in forked children.
-
-    `application` is "prod/shop", "prod/shop/north", or "shop" with CONFIG_CENTER_ENVIRONMENT.
-    `type` is a dataclass, a pydantic model, a class of pydantic-settings, or dict.
-    `check` refuses a value by raising an exception or returning False. The program then keeps its old value. The
-    exception's text goes to the log and the server, without the secrets of the configs.
-
-    Raises SettingsError, RejectedError, RefusedError or UnavailableError.
-    """
-    client = RemoteClient(Settings(application, options), make_decoder(type), check)
-    client.start()
-    return client
-
-
-async def open_async(
-    application: str, type: type[T], *, check: Callable[[T], object] | None = None, **options: Unpack[Options]
-) -> Client[T]:
-    """Like `open`, but does not block the event loop, and can be cancelled. The check runs in another thread."""
-    client = RemoteClient(Settings(application, options), make_decoder(type), check)
-    try:
-        await asyncio.to_thread(client.start)
-    except asyncio.CancelledError:
-        client.abort()
-        raise
-    return client
 
 
 @dataclass(frozen=True)

@@ -7,9 +7,10 @@ from typing import TYPE_CHECKING
 from pydantic_settings import BaseSettings
 
 from ._keys import KeyUsage
+from ._options import Options
 from ._pydantic_settings import SnapshotSource, create_settings
 from ._remote import RemoteClient
-from ._settings import Options, Settings
+from ._settings import Settings
 from ._values import Node
 
 if TYPE_CHECKING:
