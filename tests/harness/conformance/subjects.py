@@ -3,6 +3,7 @@
 import fcntl
 import hashlib
 import json
+import os
 import queue
 import shutil
 import subprocess
@@ -35,8 +36,9 @@ def copy_sources(directory, *paths):
     return directory
 
 
-def build(subject, builds, programs="programs"):
-    """Returns the program in the directory `builds`. It is built again only after a change of its sources."""
+def build(subject, builds, programs="programs", **variables):
+    """Returns the program in the directory `builds`. It is built again only after a change of its sources, not of the
+    `variables` for its build script."""
     directory, program = builds / subject, f"tests/conformance/{programs}/{subject}"
     sources = hashlib.sha256()
     for name in list_files(program, f"clients/{subject}"):
@@ -49,7 +51,7 @@ def build(subject, builds, programs="programs"):
         if not stamp.exists() or stamp.read_text() != sources.hexdigest():
             shutil.rmtree(directory, ignore_errors=True)
             directory.mkdir()
-            run(ROOT / program / "build", directory)
+            run(ROOT / program / "build", directory, env=os.environ | variables)
             stamp.write_text(sources.hexdigest())
     return directory / "program"
 
