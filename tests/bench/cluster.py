@@ -11,6 +11,7 @@ from common import (
     CONTENT,
     SIZE,
     Measurement,
+    alternate,
     etcd_load,
     format_rate,
     import_configs,
@@ -82,17 +83,12 @@ def publish_through_all(cluster, seconds, clients=CLIENTS):
 
 def measure_publishes(directory, options):
     cluster = start_cluster(directory / "publishes")
-    ours, theirs = [], []
     with start_etcd(directory / "etcd-publishes", 3) as other:
-        sides = [
-            (ours, lambda: publish_through_all(cluster, options.seconds)),
-            (theirs, lambda: etcd_load(other.target, "put", options.seconds)["per_second"]),
-        ]
-        for _ in range(options.rounds):
-            for rates, load in sides:
-                rates.append(load())
-            sides.reverse()  # alternates the order, because pending disk writes slow down the next side
-            log_progress(f"  publishes: {ours[-1]:,.0f}/s, etcd {theirs[-1]:,.0f}/s")
+        loads = (
+            lambda: publish_through_all(cluster, options.seconds),
+            lambda: etcd_load(other.target, "put", options.seconds)["per_second"],
+        )
+        ours, theirs = alternate(lambda load: load(), loads, options.rounds)
     cluster.stop()
     return [
         Measurement(
@@ -100,7 +96,7 @@ def measure_publishes(directory, options):
             format_rate(ours),
             format_rate(theirs),
             ratio(ours, theirs),
-            minimum=1.4,
+            minimum=2,
             unit="×",
         )
     ]
@@ -118,12 +114,11 @@ def measure_reads(directory, options):
     for node in cluster:
         wait_for_revision(cluster, node.number, revision)
         wrk(node.url + config_path(address), 1, cluster.token)
-        ours, theirs = [], []
-        sides = [(ours, node, cluster.token), (theirs, single, alone.token)]
-        for _ in range(options.rounds):
-            for rates, side, token in sides:
-                rates.append(wrk(side.url + config_path(address), options.seconds, token))
-            sides.reverse()
+        ours, theirs = alternate(
+            lambda side: wrk(side[0].url + config_path(address), options.seconds, side[1]),
+            ((node, cluster.token), (single, alone.token)),
+            options.rounds,
+        )
         found.append((ratio(ours, theirs), format_rate(ours), format_rate(theirs)))
         log_progress(f"  reads: {found[-1][1]} through node {node.number}, {found[-1][2]} alone")
     single.stop()

@@ -77,6 +77,17 @@ def ratio(ours, theirs):
     return statistics.median(a / b for a, b in zip(ours, theirs))
 
 
+def alternate(load, sides, rounds):
+    """The results of `load(side)` in each round, for each of the sides."""
+    results = [[] for _ in sides]
+    order = list(range(len(sides)))
+    for _ in range(rounds):
+        for index in order:
+            results[index].append(load(sides[index]))
+        order.reverse()  # pending disk writes slow down the side that runs next
+    return results
+
+
 def cpu_seconds(*pids):
     """The CPU time of these processes so far, also of threads that have ended. Other load hardly changes it."""
     total = 0

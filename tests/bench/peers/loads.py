@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import os
 import random
 import re
 import statistics
@@ -22,7 +23,7 @@ FIRST_CONFIG = ("bench", "first")
 
 
 class Throughput(typing.NamedTuple):
-    rates: list[float]  # per second, in each round
+    rate: float  # per second
     cpu_microseconds: float  # per request
 
 
@@ -58,29 +59,28 @@ def create_configs(server, protocol, count):
                 connections.send(descriptor, message)
 
 
-def run_script(server, script, connections, seconds, rounds=1):
-    """`script` defines wrk's request(). It can use the counter `n`, and `round`, which differs in each round."""
-    file, rates, requests, before = server.directory / "load.lua", [], 0, server.cpu_seconds()
-    for _ in range(rounds):
-        file.write_text(f"round = {random.randrange(10**8)}\nn = 0\n{script}")
-        url, flags = f"http://127.0.0.1:{server.port}", ("--timeout", "10s", "--script", file)
-        report = wrk_report(url, seconds, {}, threads=1, connections=connections, flags=flags)
-        rates.append(float(re.search(r"Requests/sec:\s+([\d.]+)", report)[1]))
-        requests += int(re.search(r"(\d+) requests in", report)[1])
-    # The mean, because a median would leave out periodic work such as snapshots.
-    return Throughput(rates, (server.wait_idle() - before) / requests * 1e6)
+def run_script(server, script, connections, seconds):
+    """`script` defines wrk's request(). It can use the counter `n`, and `round`, which differs in each call."""
+    file, before = server.directory / "load.lua", server.cpu_seconds()
+    file.write_text(f"round = {random.randrange(10**8)}\nn = 0\n{script}")
+    url, flags = f"http://127.0.0.1:{server.port}", ("--timeout", "10s", "--script", file)
+    report = wrk_report(url, seconds, {}, threads=1, connections=connections, flags=flags)
+    rate = float(re.search(r"Requests/sec:\s+([\d.]+)", report)[1])
+    requests = int(re.search(r"(\d+) requests in", report)[1])
+    return Throughput(rate, (server.wait_idle() - before) / requests * 1e6)
 
 
-def read(server, protocol, configs, seconds, rounds=1):
+def read(server, protocol, configs, seconds):
     template = json.dumps(protocol(server.token).read(GROUP_FORMAT, NAME_FORMAT))
-    script = f"""function request()
+    script = f"""n = round % {configs}
+    function request()
       n = (n + {STRIDE}) % {configs}
       return string.format({template}, n % {GROUPS}, n)
     end"""
-    return run_script(server, script, READERS, seconds, rounds)
+    return run_script(server, script, READERS, seconds)
 
 
-def publish(server, protocol, connections, seconds, rounds=1):
+def publish(server, protocol, connections, seconds):
     """Each publish changes the first line of one of PUBLISHED_CONFIGS configs."""
     # The placeholders are as long as their values, so that Content-Length is right.
     group, name, serial = "g###", "c#####.properties", "#" * 16
@@ -91,39 +91,53 @@ def publish(server, protocol, connections, seconds, rounds=1):
       n = n + 1
       return string.format({template}, n % {GROUPS}, n % {PUBLISHED_CONFIGS}, round, n)
     end"""
-    return run_script(server, script, connections, seconds, rounds)
+    return run_script(server, script, connections, seconds)
 
 
-def notify(server, protocol, count, rounds):
-    """From a publish until the last listener has the content: the medians of elapsed and CPU time, in milliseconds."""
-    client, elapsed, used = protocol(server.token), [], []
+def bare_sync_microseconds(directory):
+    """The least that a durable write costs: the median time to overwrite 4 KiB of a file and sync it."""
+    block, count, elapsed = b"x" * 4096, 500, []
+    with open(directory / "sync", "wb", buffering=0) as file:
+        for _ in range(2):  # the first pass allocates the blocks
+            file.seek(0)
+            for _ in range(count):
+                started_at = time.monotonic()
+                file.write(block)
+                os.fdatasync(file.fileno())
+                elapsed.append(time.monotonic() - started_at)
+    return statistics.median(elapsed[count:]) * 1e6
+
+
+def notify(server, protocol, count):
+    """From a publish until the last listener has the content: elapsed and CPU time, in milliseconds."""
+    client = protocol(server.token)
     read_request = client.read(*FIRST_CONFIG)
     with Connections(server.port, count) as listeners, Connections(server.port, 1) as publisher:
-        for number in range(rounds):
-            listeners.broadcast(client.listen(*FIRST_CONFIG, *exchange(server.port, read_request)))
-            assert listeners.is_silent_for(0.8), "a listener was answered without a change"
-            started_at, before = time.monotonic(), server.cpu_seconds()
-            publisher.broadcast(client.publish(*FIRST_CONFIG, properties(f"turn {number}")))
+        listeners.broadcast(client.listen(*FIRST_CONFIG, *exchange(server.port, read_request)))
+        assert listeners.is_silent_for(0.8), "a listener was answered without a change"
+        started_at, before = time.monotonic(), server.cpu_seconds()
+        publisher.broadcast(client.publish(*FIRST_CONFIG, properties(started_at)))
+        responses = list(listeners.responses(count))
+        if not client.notifies_with_content:
+            listeners.broadcast(read_request)
             responses = list(listeners.responses(count))
-            if not client.notifies_with_content:
-                listeners.broadcast(read_request)
-                responses = list(listeners.responses(count))
-            elapsed.append(time.monotonic() - started_at)
-            next(publisher.responses(1))
-            used.append(server.wait_idle() - before)
-            _, current = exchange(server.port, read_request)
-            assert all(body == current for _, _, body in responses), "a listener has another content"
-    return statistics.median(elapsed) * 1000, statistics.median(used) * 1000
+        elapsed = time.monotonic() - started_at
+        next(publisher.responses(1))
+        used = server.wait_idle() - before
+        _, current = exchange(server.port, read_request)
+        assert all(body == current for _, _, body in responses), "a listener has another content"
+    server.wait_idle()  # it closes their connections
+    return elapsed * 1000, used * 1000
 
 
 def run_grpc(server, operation, clients, seconds):
     before = server.cpu_seconds()
     rate = nacos.load(server, operation, "--clients", clients, "--size", 1024, "--seconds", seconds)["per_second"]
-    return Throughput([rate], (server.wait_idle() - before) / (rate * seconds) * 1e6)
+    return Throughput(rate, (server.wait_idle() - before) / (rate * seconds) * 1e6)
 
 
-def notify_grpc(server, count, rounds):
-    """The median of the milliseconds from a publish until the last listener has the content."""
-    report = nacos.load(server, "listen", "--clients", count, "--size", 1024, "--rounds", rounds)
+def notify_grpc(server, count):
+    """The milliseconds from a publish until the last listener has the content."""
+    report = nacos.load(server, "listen", "--clients", count, "--size", 1024, "--rounds", 1)
     server.wait_idle()
-    return statistics.median(report["all_fetched_ms"])
+    return report["all_fetched_ms"][0]

@@ -2,29 +2,19 @@
 
 import functools
 import json
-import statistics
 
-from common import Measurement, format_rate, log_progress, ratio
+from common import Measurement, alternate, format_rate, log_progress, ratio
 from company import Request, send_all
 from harness.client import config_path, log_in
 from peers import loads
-from peers.comparisons import Figure, compare, rate_figure
+from peers.comparisons import Figure, compare
 from peers.loads import PUBLISHED_CONFIGS, PUBLISHERS, READERS
 from peers.servers import ConfigCenter
 from peers.wire import ApolloProtocol, ConsulProtocol, NacosProtocol, NativeProtocol, SpringProtocol
 
 
-def alternate(load, sides, rounds):
-    """The results of `load(side)` in each round, for each of two sides."""
-    results = [], []
-    for number in range(rounds):
-        for index in (1, 0) if number % 2 else (0, 1):  # pending disk writes slow down the side that runs second
-            results[index].append(load(sides[index]))
-    return results
-
-
 def compare_rates(description, results, **bar):
-    ours, theirs = ([rate for throughput in side for rate in throughput.rates] for side in results)
+    ours, theirs = ([throughput.rate for throughput in side] for side in results)
     log_progress(f"  {description}: {format_rate(ours)} and {format_rate(theirs)}")
     return Measurement(description, format_rate(ours), format_rate(theirs), ratio(ours, theirs), unit="×", **bar)
 
@@ -35,10 +25,8 @@ def measure_import(directory, options):
     with ConfigCenter(directory / "import") as server:
         server.start()
         loads.create_configs(server, NacosProtocol, configs)
-        busy = loads.read(server, NacosProtocol, configs, options.seconds, options.rounds)
-        at_rest = loads.read(server, NacosProtocol, configs, options.seconds, options.rounds)
-    # Means, because a median would ignore a slow first round.
-    figures = [rate_figure(side.rates)._replace(value=statistics.mean(side.rates)) for side in (busy, at_rest)]
+        # A load returns when the server is idle, so only the first one meets the work that the import has left.
+        figures = [Figure([loads.read(server, NacosProtocol, configs, 3 * options.seconds).rate], "/s") for _ in range(2)]
     return [compare(f"spread reads right after creating {configs:,} configs, against at rest", *figures, minimum=0.9)]
 
 
@@ -82,7 +70,7 @@ def measure_snapshots(directory, options):
         assert all(len(json.loads(body)["sources"]) == 3 for body in snapshots), "a config was not merged"
         results = alternate(read, (requests, requests[:1]), options.rounds)
     subject = f"merged snapshots of {options.applications:,} applications"
-    costs = [Figure(statistics.mean(throughput.cpu_microseconds for throughput in side), "µs") for side in results]
+    costs = [Figure([throughput.cpu_microseconds for throughput in side], "µs") for side in results]
     return [
         compare_rates(f"{subject}, against those of one", results),
         compare(f"{subject}, against those of one: CPU time of each", *costs),
