@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "base/text/text.h"
@@ -35,8 +36,14 @@ void add_removed(const ServiceContext& services, const RequestContext& ctx, cons
                  const ExportManifest& manifest, const std::vector<Change>& active, std::vector<ImportFile>& files,
                  ImportResult& result) {
   const std::string pipeline = pipeline_name(ctx);
+  std::set<std::string_view> removed;
   for (const auto& [name, config] : manifest.configs) {
-    if (!config.removed || std::ranges::find(files, name, &ImportFile::name) != files.end()) continue;
+    if (config.removed) removed.insert(name);
+  }
+  for (const ImportFile& file : files)
+    removed.erase(file.name);
+  for (const auto& [name, config] : manifest.configs) {
+    if (!removed.contains(name)) continue;
     const auto address = ConfigAddress::parse(prefix + name);
     if (!address) continue;
     const ReleasePtr published = services.view.find(prefix + name);
@@ -55,18 +62,20 @@ void add_removed(const ServiceContext& services, const RequestContext& ctx, cons
 // Takes out the removals of configs that are not the pipeline's. One that it has exported counts as its own. Blocks.
 Result<> skip_foreign_removals(const state::Queries& queries, const identity::Caller& caller,
                                const std::string& pipeline, std::vector<ImportFile>& files, ImportResult& result) {
-  std::set<ConfigAddress> foreign;
+  std::set<std::string> foreign;
   for (const ImportFile& file : files) {
     if (!file.is_removal() || !file.exists() || file.exported_revision.value_or(0) != 0 ||
         !caller.has_permission(Permission::read, file.edit.address))
       continue;
     TRY(const std::string owner, queries.get_owning_pipeline(file.published->address_text));
     if (owner == pipeline) continue;
-    foreign.insert(file.edit.address);
-    std::erase(result.deleted_addresses, file.published->address_text);
+    foreign.insert(file.published->address_text);
     result.not_deleted.push_back(file.published->address_text);
   }
-  std::erase_if(files, [&](const ImportFile& file) { return foreign.contains(file.edit.address); });
+  std::erase_if(result.deleted_addresses, [&](const std::string& address) { return foreign.contains(address); });
+  std::erase_if(files, [&](const ImportFile& file) {
+    return file.is_removal() && foreign.contains(file.edit.address.to_string());
+  });
   return {};
 }
 

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -22,9 +23,10 @@ identity::CallerPtr assume_publisher_role(const identity::Caller& caller, Permis
 }
 
 void hide_open_changes(const ImportPlan& plan, ImportResult& result) {
-  const auto is_hidden = [&](ChangeNumber number) {
-    return std::ranges::count(plan.active, number, &Change::number) == 0;
-  };
+  std::set<ChangeNumber> visible;
+  for (const Change& change : plan.active)
+    visible.insert(change.number);
+  const auto is_hidden = [&](ChangeNumber number) { return !visible.contains(number); };
   std::erase_if(result.superseded, is_hidden);
   for (contract::ChangeStatus& change : result.changes) {
     if (is_hidden(change.number)) change.number = 0;

@@ -137,22 +137,31 @@ class ImportRun {
   // Adds what no command has reported. A dry run also shows what the refused applications would get.
   void complete_result(bool has_failed) {
     const std::set<const ImportFile*> committed(committed_.begin(), committed_.end());
+    std::map<std::string_view, ChangeNumber> change_by_application;
+    for (const contract::ChangeStatus& change : result_.changes)
+      change_by_application.emplace(change.application, change.number);
+    std::multimap<std::string_view, const Change*> active_by_application;
+    for (const Change& change : active_)
+      active_by_application.emplace(change.application, &change);
+    std::set<std::string> not_deleted;
     for (const ImportFile* const file : files_) {
       const std::string& application = file->edit.address.application;
       if (!ctx_.dry_run && refused_.contains(application) && !committed.contains(file)) {
-        std::erase(result_.deleted_addresses, file->edit.address.to_string());
+        if (file->is_removal()) not_deleted.insert(file->edit.address.to_string());
       } else if (!file->is_removal() && (ctx_.dry_run || !committed.contains(file))) {
-        const auto change = std::ranges::find(result_.changes, application, &contract::ChangeStatus::application);
-        const bool is_later = change != result_.changes.end();
+        const auto change = change_by_application.find(application);
+        const bool is_later = change != change_by_application.end();
         result_.published.push_back(preview_file(services_, *ctx_.caller, *file, !is_later));
-        if (is_later && differs(*file)) result_.published.back().change = change->number;
-        for (const Change& other : active_) {
+        if (is_later && differs(*file)) result_.published.back().change = change->second;
+        for (auto [entry, end] = active_by_application.equal_range(application); entry != end; ++entry) {
+          const Change& other = *entry->second;
           const Edit* const edit = other.find_edit(file->edit.address);
           if (edit != nullptr && !keeps_own_content(other, *edit))
             std::erase(result_.published.back().overlays, other.number);
         }
       }
     }
+    std::erase_if(result_.deleted_addresses, [&](const std::string& address) { return not_deleted.contains(address); });
     if (result_.revision == 0) result_.revision = services_.view.revision();
     if (has_failed) return;
     for (const auto& [application, error] : refused_)

@@ -72,10 +72,11 @@ Result<> skip_locally_changed(const encryption::Keyring* keyring, const RequestC
                               ImportResult& result) {
   const std::size_t count = files.size();
   ImportErrors changed, foreign;
+  std::set<std::string> not_deleted;
   std::erase_if(files, [&](const ImportFile& file) {
     const std::string address = file.edit.address.to_string();
     const auto keep = [&] {
-      std::erase(result.deleted_addresses, address);
+      if (file.is_removal()) not_deleted.insert(address);
       if (!file.is_removal() || file.exists()) result.skipped_addresses.push_back(address);
       return true;
     };
@@ -99,6 +100,7 @@ Result<> skip_locally_changed(const encryption::Keyring* keyring, const RequestC
     if (side == ChangedSide::source_or_none) return false;
     return side == ChangedSide::local ? keep() : conflict(changed, newer_change_error(file));
   });
+  std::erase_if(result.deleted_addresses, [&](const std::string& address) { return not_deleted.contains(address); });
   TRYV(foreign.to_result<errors::ImportMixesSources>(count));
   return changed.to_result<errors::ImportOverwritesLocalChanges>(count);
 }
