@@ -9,7 +9,9 @@ from harness.client import Client, config_path, log_in
 from harness.cluster.members import add_observer
 from harness.cluster.publishing import ADDRESS, publish
 from harness.errors import has_reason
+from harness.frozen_threads import frozen_threads
 from harness.node import ADMIN_PASSWORD, wait_until
+from harness.zip_files import make_zip
 
 PASSWORD = "dev/shop/default/password.txt"
 
@@ -81,3 +83,18 @@ def test_observer_with_certificates_has_no_say_about_the_cluster(make_cluster, t
     assert rejected.status == 400 and "OU=observer" in rejected.error[1], rejected
     assert [member["membership"] for member in cluster.fetch_status(1)["members"]] == ["voter", "voter", "observer"]
     assert cluster.client(3).get(config_path(ADDRESS), query={"consistency": "strong"}).status == 200
+
+
+def test_forwarded_rollback_and_import_get_their_own_threads_at_the_voter(make_cluster):
+    cluster = make_cluster(1, start=False)
+    secret = {"raft_secret": "the secret of a voter and its observer, in tests"}
+    cluster[1].settings.update(secret)
+    cluster.start()
+    admin = log_in(add_observer(cluster, 2, **secret))
+    for content in (b"first", b"second"):
+        admin.publish(ADDRESS, content)
+    with frozen_threads(cluster[1], "cc-background"):
+        admin.post("/v1/import/dev/cart", make_zip({"default/a.txt": b"a"}), expect=200)
+        with frozen_threads(cluster[1], "cc-bulk"):
+            admin.post("/v1/rollback", query={"scope": ADDRESS, "release": 1}, expect=200)
+    assert cluster.client(1).read(ADDRESS).body == b"first"

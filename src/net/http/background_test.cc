@@ -23,7 +23,8 @@ struct HttpBackground : ServerTest {
     add_routes(reads_router, "reads");
     for_reads = Server::create_background_server(reads_io, options, reads_router, usage, clock);
     server = Server::listen(io, options, router, usage, clock).value();
-    server->set_background_servers(*background, *for_reads);
+    for (const BackgroundLane lane : kBackgroundLanes)
+      server->set_background_server(lane, lane == BackgroundLane::read ? *for_reads : *background);
     server->start();
     background->start();
     for_reads->start();

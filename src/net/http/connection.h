@@ -37,8 +37,7 @@ class Connection final : private LongPollObserver {
   // These support handing the connection to another thread. Call them only while its coroutine is not running.
   ConnectionManager& owning_manager() const { return owner_; }  // Returns the manager that accepted it.
   bool has_offloaded_request() const { return offloaded_ && request_ && !aborted_; }
-  // Selects the background server for reads.
-  bool is_cheap_read_request() const { return handler_cost_ == HandlerCost::bounded; }
+  HandlerCost handler_cost() const { return handler_cost_; }  // of the current request
   void move_to(ConnectionManager& manager, asio::io_context& context);
   bool is_aborted() const { return aborted_; }
   void mark_aborted() { aborted_ = true; }

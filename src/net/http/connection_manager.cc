@@ -102,7 +102,7 @@ void ConnectionManager::on_connection_done(std::list<Connection>::iterator conne
   if (&connection->owning_manager() != this) return hand_off(connection, connection->owning_manager());
   if (!connection->has_offloaded_request()) return remove(connection);
   ++offloaded_count_;
-  hand_off(connection, connection->is_cheap_read_request() ? *background_read_manager_ : *background_manager_);
+  hand_off(connection, *background_managers_[select_background_lane(connection->handler_cost())]);
 }
 
 // Moves the node of the list, so the connection keeps its address.
@@ -110,6 +110,7 @@ void ConnectionManager::hand_off(std::list<Connection>::iterator connection, Con
   std::list<Connection> node;
   node.splice(node.end(), connections_, connection);
   if (is_empty()) drain_timer_.cancel();
+  if (&connection->owning_manager() != this && options_.on_background_request_end) options_.on_background_request_end();
   connection->move_to(target, target.context_);
   asio::post(target.context_, [&target, node = std::move(node)]() mutable { target.adopt(std::move(node)); });
 }
@@ -118,6 +119,7 @@ void ConnectionManager::adopt(std::list<Connection> list_node) {
   const auto connection = list_node.begin();
   connections_.splice(connections_.end(), list_node);
   if (&connection->owning_manager() != this) {
+    if (options_.on_background_request_begin) options_.on_background_request_begin();
     // After stop(), nothing would enforce timeouts here, so the owner handles the request itself.
     if (stopping_) return hand_off(connection, connection->owning_manager());
   } else {
@@ -135,7 +137,7 @@ Task<> ConnectionManager::compress_response(const Request& request, Response& re
     http::compress_body(response, request.preferred_encoding);
     return []() -> Task<> { co_return; }();
   }
-  return run_on_executor(background_read_manager_->context_.get_executor(), [&] {
+  return run_on_executor(background_managers_[BackgroundLane::read]->context_.get_executor(), [&] {
     try {
       http::compress_body(response, request.preferred_encoding);
     } catch (const std::bad_alloc&) {

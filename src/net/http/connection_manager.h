@@ -15,6 +15,7 @@
 
 #include "base/async/time_slice_limiter.h"
 #include "base/clock.h"
+#include "net/http/background_lane.h"
 #include "net/http/connection.h"
 #include "net/http/disconnect_watcher.h"
 #include "net/http/log_rate_limiter.h"
@@ -43,9 +44,8 @@ class ConnectionManager {
   Task<> run_disconnect_watcher();  // Runs until cancelled.
   void set_router(const Router& router) { router_ = &router; }
   // These implement the corresponding methods of Server.
-  void set_background_managers(ConnectionManager& general_manager, ConnectionManager& cheap_read_manager) {
-    background_manager_ = &general_manager;
-    background_read_manager_ = &cheap_read_manager;
+  void set_background_manager(BackgroundLane lane, ConnectionManager& manager) {
+    background_managers_[lane] = &manager;
   }
   void disable_keep_alive() { keep_alive_disabled_ = true; }
   Task<> stop(SteadyTime deadline);
@@ -71,7 +71,7 @@ class ConnectionManager {
   // All connections share these scratch buffers, so their contents do not survive a wait.
   std::array<char, kReadBufferBytes>& read_buffer() { return read_buffer_; }
   std::string& response_head_buffer() { return response_head_buffer_; }
-  bool can_offload_requests() const { return background_manager_ != nullptr && !stopping_; }
+  bool can_offload_requests() const { return background_managers_[BackgroundLane::general] != nullptr && !stopping_; }
   // Limits the time spent on receiving request bodies and on PUT handlers, so that they cannot starve reads.
   TimeSliceLimiter& write_request_limiter() { return write_request_limiter_; }
   Task<> compress_response(const Request& request, Response& response);  // REQUIRES: is_compressible(response)
@@ -106,8 +106,7 @@ class ConnectionManager {
   const std::chrono::milliseconds sweep_interval_;
   TimeSliceLimiter write_request_limiter_{context_, clock_, std::chrono::microseconds(300)};
   std::list<Connection> connections_;
-  ConnectionManager* background_manager_ = nullptr;
-  ConnectionManager* background_read_manager_ = nullptr;  // Set together with background_manager_.
+  ByBackgroundLane<ConnectionManager*> background_managers_;  // All or none are null.
   std::size_t offloaded_count_ = 0;  // Our connections that are on a background thread or in transit.
   asio::steady_timer drain_timer_;   // Cancelled to wake stop() when the last connection ends.
   std::string request_id_prefix_;

@@ -69,7 +69,7 @@ const Handler* Connection::route_request() {
     const bool has_small_content =
         match.cost == HandlerCost::bounded_write && request_->body.size() <= Server::kMaxSmallBodyBytes;
     offloaded_ =
-        match.cost == HandlerCost::unbounded ||
+        (match.cost != HandlerCost::bounded && match.cost != HandlerCost::bounded_write) ||
         request_->target.size() + (has_small_content ? 0 : request_->body.size()) > Server::kMaxInlineRequestBytes;
     if (offloaded_) return nullptr;
     request_->deferral_ = Request::DeferralState::allowed;

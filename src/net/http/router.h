@@ -28,6 +28,10 @@ enum class HandlerCost : unsigned char {
   // Likewise, but with a body of up to Server::kMaxSmallBodyBytes on top. Such requests share a time slice in each
   // round of the thread, so that reads do not wait for many of them.
   bounded_write,
+  // Unbounded, and it may loop over so many items that other requests must not share its thread.
+  bulk,
+  // Unbounded, and it must not wait for any other kind of request.
+  urgent,
 };
 
 class Router {

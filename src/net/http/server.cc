@@ -44,8 +44,8 @@ void Server::set_router(const Router& router) {
   impl_->connections.set_router(router);
 }
 
-void Server::set_background_servers(Server& general_server, Server& read_server) {
-  impl_->connections.set_background_managers(general_server.impl_->connections, read_server.impl_->connections);
+void Server::set_background_server(BackgroundLane lane, Server& server) {
+  impl_->connections.set_background_manager(lane, server.impl_->connections);
 }
 
 void Server::start() {

@@ -3,10 +3,9 @@
 // and connections, so there are no locks.
 //
 // An expensive request must not delay the thread's other connections. Its connection therefore moves to a background
-// server, which has the same routes on another thread, and returns after the response. This happens if the route is
-// HandlerCost::unbounded, the request is too large for its HandlerCost, or the handler calls
-// Request::try_defer_to_background(). Reads on bounded routes come from applications, and get a second background
-// server so that they never wait behind other work. That server also compresses large responses.
+// server, which has the same routes on another thread, and returns after the response. This happens if the route's
+// HandlerCost has no bound, the request is too large for that bound, or the handler calls
+// Request::try_defer_to_background(). The HandlerCost also selects one of several such servers (background_lane.h).
 #pragma once
 
 #include <chrono>
@@ -22,6 +21,7 @@
 #include "base/clock.h"
 #include "base/crypto/certificate.h"
 #include "base/result.h"
+#include "net/http/background_lane.h"
 #include "net/http/message/request_response.h"
 #include "net/http/proxy/external_url.h"
 #include "net/http/resource_usage.h"
@@ -97,12 +97,14 @@ class Server {
     ExternalUrl external_url{};  // See resolve_external_url(). Its path is stripped from targets that start with it.
     // Called before the handler on each request for one of `health_probe_paths`.
     std::function<void(const Request&)> on_health_probe{};
+    // A background server calls these before it takes a request from another thread, and after it has handed it back.
+    std::function<void()> on_background_request_begin{}, on_background_request_end{};
   };
   // Opens the listening socket. Fails with unavailable if the port is in use. `io_context`, `router`, `usage` and
   // `clock` must outlive the server.
   static Result<std::unique_ptr<Server>> listen(asio::io_context& io_context, Options options, const Router& router,
                                                 ResourceUsage& usage, const Clock& clock);
-  // Creates a server without a listening socket, for use with set_background_servers().
+  // Creates a server without a listening socket, for use with set_background_server().
   static std::unique_ptr<Server> create_background_server(asio::io_context& io_context, Options options,
                                                           const Router& router, ResourceUsage& usage,
                                                           const Clock& clock);
@@ -111,9 +113,9 @@ class Server {
   std::uint16_t port() const;
   // Replaces the router. Both the old and the new one must outlive the server.
   void set_router(const Router& router);
-  // Call this before the threads start. Several servers may share the same background servers, whose threads must keep
-  // running until this server has stopped.
-  void set_background_servers(Server& general_server, Server& read_server);
+  // Call this for all lanes or for none, before the threads start. Servers and lanes may share a background server,
+  // whose thread must keep running until this server has stopped.
+  void set_background_server(BackgroundLane lane, Server& server);
   void start();  // Starts accepting connections. May be called before the I/O thread runs.
 
   // Makes every connection close after its next response, with "Connection: close". Call it ahead of a shutdown, so

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include <boost/json.hpp>
+#include <google/protobuf/io/coded_stream.h>
 
 #include "base/crypto/crypto.h"
 #include "base/error_json.h"
@@ -56,6 +57,13 @@ std::string encode_forwarded_request(const service::ServiceContext& services, co
   return out.SerializeAsString();
 }
 
+http::Method parse_forwarded_method(std::string_view name) {
+  for (const auto method : {http::Method::get, http::Method::put, http::Method::post, http::Method::delete_}) {
+    if (http::to_string(method) == name) return method;
+  }
+  return http::Method::other;
+}
+
 // An observer is not trusted, so this checks what the HTTP parser checks for a client.
 bool decode_forwarded_request(const std::string& bytes, std::uint64_t max_body_bytes, http::Request& request,
                               http::ForwardingInfo& origin) {
@@ -65,10 +73,7 @@ bool decode_forwarded_request(const std::string& bytes, std::uint64_t max_body_b
   const auto has_no_line_break = [](std::string_view text) {
     return text.find_first_of(std::string_view("\0\r\n", 3)) == std::string_view::npos;
   };
-  request.method = http::Method::other;
-  for (const auto method : {http::Method::get, http::Method::put, http::Method::post, http::Method::delete_}) {
-    if (http::to_string(method) == in.method()) request.method = method;
-  }
+  request.method = parse_forwarded_method(in.method());
   for (const auto& header : in.headers()) {
     if (!has_no_line_break(header.name()) || !has_no_line_break(header.value())) return false;
     request.add_header(header.name(), header.value());
@@ -152,6 +157,27 @@ Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& 
   boost::json::object body = cc::parse_json_object_or_empty(response.body());
   if (response.status != 200) co_return fail(error_from_json(body["error"]).value_or(errors::VoterDidNotRespond{}));
   co_return contract::from_json<contract::LoginResponse>(body, contract::DecodeMode::lenient);
+}
+
+// Fields are encoded in the order of their numbers, so the method and the target come first.
+http::HandlerCost find_forwarded_request_cost(const http::Router& router, std::string_view encoded_request) {
+  const std::string_view head = encoded_request.substr(0, kMaxForwardedHeaderBytes);
+  google::protobuf::io::CodedInputStream in(reinterpret_cast<const std::uint8_t*>(head.data()),
+                                            static_cast<int>(head.size()));
+  const auto read_field = [&](std::uint32_t number, std::string& value) {
+    constexpr std::uint32_t kLengthDelimited = 2;
+    int size = 0;
+    return in.ReadTag() == (number << 3 | kLengthDelimited) && in.ReadVarintSizeAsInt(&size) &&
+           std::cmp_less(size, head.size()) && in.ReadString(&value, size);
+  };
+  std::string method;
+  http::Request request;
+  if (!read_field(peer::ForwardedRequest::kMethodFieldNumber, method) ||
+      !read_field(peer::ForwardedRequest::kTargetFieldNumber, request.target))
+    return http::HandlerCost::unbounded;
+  request.method = parse_forwarded_method(method);
+  const http::Router::Match match = router.match(request);
+  return match.handler != nullptr ? match.cost : http::HandlerCost::unbounded;
 }
 
 Task<std::string> handle_forwarded_request(service::ServiceContext& services, const ForwardedRequestOptions& options,

@@ -50,6 +50,9 @@ struct ForwardedRequestOptions {
   // observer cannot make them with a token that it has seen.
   bool deny_cluster_admin = false;
 };
+// Returns the cost of the route for a request encoded by forward_to_voter(), or HandlerCost::unbounded if it has none.
+// Reads only the start of the request, and validates nothing.
+http::HandlerCost find_forwarded_request_cost(const http::Router& router, std::string_view encoded_request);
 // Handles a request encoded by forward_to_voter(), and returns the encoded response. The observer is not trusted: the
 // request is validated again, and can reach only routes wrapped in with_voter_forwarding().
 Task<std::string> handle_forwarded_request(service::ServiceContext& services, const ForwardedRequestOptions& options,

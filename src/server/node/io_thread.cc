@@ -60,6 +60,26 @@ bool is_enabled(const api::Protocol& protocol, const Settings& settings) {
   });
 }
 
+std::string_view background_thread_name(http::BackgroundLane lane) {
+  switch (lane) {
+    case http::BackgroundLane::general:
+      return "cc-background";
+    case http::BackgroundLane::read:
+      return "cc-large-read";
+    case http::BackgroundLane::bulk:
+      return "cc-bulk";
+    case http::BackgroundLane::urgent:
+      return "cc-rollback";
+  }
+  std::unreachable();
+}
+
+// Replaced keys and users leave the memory at once, and a thread serves as soon as there is a cluster.
+std::size_t estimate_update_cost(const StateUpdate& update) {
+  return update.keyring || update.user_directory || !update.cluster_id.empty() ? UpdateMailbox::kMaxHeldCost
+                                                                               : 1 + update.releases.size();
+}
+
 }  // namespace
 
 IoThread::IoThread(const IoThreadDependencies& dependencies)
@@ -134,6 +154,12 @@ Result<> IoThread::admit_request(const http::Request& request) {
   return fail(service::mask_auth_error_if_stale(services_, std::move(admitted).error()));
 }
 
+http::Server::Options IoThread::with_updates_for_requests(http::Server::Options options) {
+  options.on_background_request_begin = [this] { updates_.begin_work(); };
+  options.on_background_request_end = [this] { updates_.end_work(); };
+  return options;
+}
+
 Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t port,
                                                                   std::string_view port_setting_name,
                                                                   bool should_listen) {
@@ -176,7 +202,7 @@ Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t 
       .external_url = std::move(url),
       .on_health_probe = std::bind_front(&IoThread::record_health_check, this)};
   if (!should_listen)
-    return http::Server::create_background_server(io_, std::move(options), not_ready_router_,
+    return http::Server::create_background_server(io_, with_updates_for_requests(std::move(options)), not_ready_router_,
                                                   dependencies_.resource_usage, services_.clock);
   return http::Server::listen(io_, std::move(options), not_ready_router_, dependencies_.resource_usage,
                               services_.clock);
@@ -199,16 +225,21 @@ Result<> IoThread::create_api_servers(std::optional<std::uint16_t> port) {
   return {};
 }
 
-Result<std::uint16_t> IoThread::listen(std::uint16_t port, IoThread& background_thread, IoThread& large_read_thread) {
+Result<std::uint16_t> IoThread::listen(std::uint16_t port,
+                                       const http::ByBackgroundLane<IoThread*>& background_threads) {
   TRYV(create_api_servers(port));
-  const std::vector<http::Server*> servers = api_servers(), background_servers = background_thread.api_servers(),
-                                   read_servers = large_read_thread.api_servers();
-  for (std::size_t i = 0; i < servers.size(); ++i)
-    servers[i]->set_background_servers(*background_servers[i], *read_servers[i]);
+  const std::vector<http::Server*> servers = api_servers();
+  for (const http::BackgroundLane lane : http::kBackgroundLanes) {
+    const std::vector<http::Server*> background_servers = background_threads[lane]->api_servers();
+    for (std::size_t i = 0; i < servers.size(); ++i)
+      servers[i]->set_background_server(lane, *background_servers[i]);
+  }
   return server_->port();
 }
 
-Result<> IoThread::init_as_background_worker(unsigned io_thread_count) {
+Result<> IoThread::init_as_background_worker(http::BackgroundLane lane, unsigned io_thread_count) {
+  lane_ = lane;
+  spawn_task("updates of an idle thread", updates_.flush_periodically());
   services_.watch_memory.max_bytes *= io_thread_count;  // all their HTTP clients with many keys wait here
   return create_api_servers(std::nullopt);
 }
@@ -258,8 +289,10 @@ Result<std::uint16_t> IoThread::listen_metrics(const std::function<void(http::Ro
   }
   TRY(metrics_server_, http::Server::listen(io_, options, metrics_router_, resource_usage, services_.clock));
   background_thread.metrics_server_ = http::Server::create_background_server(
-      background_thread.io_, options, background_thread.metrics_router_, resource_usage, services_.clock);
-  metrics_server_->set_background_servers(*background_thread.metrics_server_, *background_thread.metrics_server_);
+      background_thread.io_, background_thread.with_updates_for_requests(options), background_thread.metrics_router_,
+      resource_usage, services_.clock);
+  for (const http::BackgroundLane lane : http::kBackgroundLanes)
+    metrics_server_->set_background_server(lane, *background_thread.metrics_server_);
   return metrics_server_->port();
 }
 
@@ -281,12 +314,25 @@ void IoThread::spawn_task(std::string_view name, Task<> task) {
   tasks_.spawn(name, std::move(task));
 }
 
+void IoThread::spawn_work(std::string_view name, Task<> task) {
+  spawn_task(name, [](UpdateMailbox& updates, Task<> work) -> Task<> {
+    updates.begin_work();
+    try {
+      co_await std::move(work);
+    } catch (...) {
+      updates.end_work();
+      throw;
+    }
+    updates.end_work();
+  }(updates_, std::move(task)));
+}
+
 template <class T, class Start>
 void IoThread::post_job(const char* name, Start start, std::function<void(Result<T>)> on_done) {
   asio::post(io_, [this, name, start = std::move(start), on_done = std::move(on_done)] {
     if (!serving_ || shutdown_tasks_) return on_done(fail(errors::NodeNotReady{}));
     const auto task = [](Start job, std::function<void(Result<T>)> done) -> Task<> { done(co_await job()); };
-    spawn_task(name, task(start, on_done));
+    spawn_work(name, task(start, on_done));
   });
 }
 
@@ -318,7 +364,7 @@ void IoThread::post_forwarded_request(const NodeId& observer, std::string reques
     constexpr std::size_t kMaxTasks = 16'384;
     if (!serving_ || shutdown_tasks_ || tasks_.size() >= kMaxTasks)
       return respond(fail(errors::NodeNotReady{}, std::string(consensus::kNotAppliedErrorDetails)));
-    spawn_task("request of an observer",
+    spawn_work("request of an observer",
                handle_forwarded_request(std::move(from), std::move(request), std::move(respond)));
   });
 }
@@ -363,7 +409,7 @@ void IoThread::start() {
   if (metrics_server_) metrics_server_->start();
   asio::post(io_, [this] { spawn_task("accept clients", accept_when_caught_up()); });  // after the first message
   thread_ = std::thread([this] {
-    set_thread_name(server_->port() == 0 ? "cc-background" : "cc-io");
+    set_thread_name(lane_ ? background_thread_name(*lane_) : "cc-io");
     view_.set_owner_thread(std::this_thread::get_id());
     io_.run();
     view_.set_owner_thread({});  // another thread destroys the requests that are left
@@ -371,11 +417,14 @@ void IoThread::start() {
 }
 
 void IoThread::post_state_update(StateUpdatePtr update, std::function<void()> on_handled) {
-  asio::post(io_, [this, update = std::move(update), on_handled = std::move(on_handled),
-                   committed_at = services_.clock.now()] {
+  const std::size_t cost = estimate_update_cost(*update);
+  auto apply = [this, update = std::move(update), on_handled = std::move(on_handled),
+                committed_at = services_.clock.now()] {
     apply_state_update(*update, committed_at);
     if (on_handled) on_handled();
-  });
+  };
+  if (lane_) return updates_.post(std::move(apply), cost);
+  asio::post(io_, std::move(apply));
 }
 
 void IoThread::apply_state_update(const StateUpdate& update, SteadyTime committed_at) {

@@ -2,7 +2,7 @@
 // share only immutable releases. It responds with "not ready" until it receives a StateUpdate with a cluster ID.
 //
 // A background thread is an IoThread without sockets. It handles expensive requests for the others; see
-// net/http/server.h.
+// net/http/background_lane.h.
 #pragma once
 
 #include <list>
@@ -19,6 +19,7 @@
 #include "model/changes/change.h"
 #include "monitoring/request_stats.h"
 #include "net/grpc/server.h"
+#include "net/http/background_lane.h"
 #include "net/http/router.h"
 #include "net/http/server.h"
 #include "server/api/nacos/grpc_clients.h"
@@ -28,6 +29,7 @@
 #include "server/node/settings/settings.h"
 #include "server/node/state_machine.h"
 #include "server/node/thread_preemption_policy.h"
+#include "server/node/update_mailbox.h"
 #include "server/service/access/key_usage.h"
 #include "server/service/context.h"
 #include "server/service/history/automatic_rollback.h"
@@ -62,10 +64,10 @@ class IoThread {
   ~IoThread();  // calls join()
 
   // Opens the listening sockets for the API and for protocols with a separate port, and returns the API port. Port 0
-  // picks a free one. Call it before start(), and after init_as_background_worker() on the two other threads.
-  Result<std::uint16_t> listen(std::uint16_t port, IoThread& background_thread, IoThread& large_read_thread);
+  // picks a free one. Call it before start(), and after init_as_background_worker() on `background_threads`.
+  Result<std::uint16_t> listen(std::uint16_t port, const http::ByBackgroundLane<IoThread*>& background_threads);
   // Call it instead of listen() to make this a background thread that serves `io_thread_count` I/O threads.
-  Result<> init_as_background_worker(unsigned io_thread_count);
+  Result<> init_as_background_worker(http::BackgroundLane lane, unsigned io_thread_count);
   // Opens the listening socket for the gRPC clients of Nacos. Port 0 takes a free one. Call it before start().
   Result<std::uint16_t> listen_nacos(std::uint16_t port);
   // Opens the listening socket for metrics. This thread serves /livez and /readyz there, so that they do not wait
@@ -92,7 +94,7 @@ class IoThread {
   Result<> check_health(HealthProbe probe);
 
   // Thread-safe. Updates are applied in the order in which they are posted. `on_handled`, if set, then runs on this
-  // thread.
+  // thread. A background thread may put both off until it has work.
   void post_state_update(StateUpdatePtr update, std::function<void()> on_handled);
 
   // Thread-safe. Revokes tokens ahead of the StateUpdate that will contain them.
@@ -127,6 +129,8 @@ class IoThread {
   // Runs the task that `start` returns on this thread, for a job of the leader.
   template <class T, class Start>
   void post_job(const char* name, Start start, std::function<void(Result<T>)> on_done);
+  // Like spawn_task(), for a task that reads the state. Call it on this thread.
+  void spawn_work(std::string_view name, Task<> task);
   // A separate port that serves one environment of a protocol at its root, for clients that cannot use a path.
   struct ProtocolListener {
     http::Router router;
@@ -136,6 +140,7 @@ class IoThread {
   Result<> create_api_servers(std::optional<std::uint16_t> port);  // nullopt: without sockets
   Result<std::unique_ptr<http::Server>> create_api_server(std::uint16_t port, std::string_view port_setting_name,
                                                           bool should_listen);
+  http::Server::Options with_updates_for_requests(http::Server::Options options);
   void add_metrics_probe_route(const std::string& path);
   std::vector<http::Server*> api_servers() const;
   Task<> handle_forwarded_request(std::string observer, std::string request, consensus::Log::ResponseCallback respond);
@@ -152,6 +157,8 @@ class IoThread {
   view::ConfigView view_;
   service::ServiceContext services_;
   http::Router router_, not_ready_router_, metrics_router_;
+  std::optional<http::BackgroundLane> lane_;  // only of a background thread
+  UpdateMailbox updates_{io_};                // stays empty unless this is a background thread
   bool serving_ = false;
   monitoring::RequestStats request_stats_;
   ThreadPreemptionPolicy preemption_policy_{dependencies_.preemption_deadline};

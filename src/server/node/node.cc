@@ -20,7 +20,9 @@
 #include "base/system/thread_priority.h"
 #include "base/text/text.h"
 #include "model/errors.h"
+#include "net/http/background_lane.h"
 #include "net/http/transport/plain_http.h"
+#include "server/api/forwarding.h"
 #include "server/archive/archive.h"
 #include "server/identity/password_checker.h"
 #include "server/identity/provider_claims.h"
@@ -67,8 +69,10 @@
 namespace cc::node {
 namespace {
 
-// Expensive requests can occupy only a quarter of the cores, and large reads of applications another quarter.
-constexpr unsigned kIoThreadsPerBackgroundThread = 4;
+// No lane can occupy more than a quarter of the cores. Rollbacks are rare, and each thread has a view to keep.
+unsigned count_background_threads(http::BackgroundLane lane, unsigned io_thread_count) {
+  return lane == http::BackgroundLane::urgent ? 1 : std::max(io_thread_count / 4, 1u);
+}
 
 constexpr std::size_t kMaxPreloadedLogins = 10'000;  // logins from before the start that are remembered
 
@@ -219,9 +223,10 @@ struct Node::Impl {
   std::optional<IoThreadDependencies> dependencies;
   // The background threads come first: they get each message before a thread can send them a request that expects it.
   std::vector<std::unique_ptr<IoThread>> threads;
-  std::unique_ptr<RedisLimitSync> shared_limits;    // null without Redis
-  std::optional<MaintenanceScheduler> maintenance;  // nothing if scheduled maintenance is disabled
-  std::unique_ptr<AlertSender> alert_sender;        // null without alert rules
+  http::ByBackgroundLane<std::vector<IoThread*>> background_threads;  // point into `threads`
+  std::unique_ptr<RedisLimitSync> shared_limits;                      // null without Redis
+  std::optional<MaintenanceScheduler> maintenance;                    // nothing if scheduled maintenance is disabled
+  std::unique_ptr<AlertSender> alert_sender;                          // null without alert rules
   std::uint16_t port = 0, metrics_port = 0, nacos_port = 0;
   Mutex cluster_mutex;
   std::string current_cluster_id GUARDED_BY(cluster_mutex);  // its id, after the I/O threads have received it
@@ -382,14 +387,20 @@ Result<> Node::Impl::listen() {
       .health_check_tracker = health_checkers,
       .sso = sso.get(),
       .preemption_deadline = preemption_deadline});
-  const unsigned background_count = std::max(settings.server.workers / kIoThreadsPerBackgroundThread, 1u);
-  for (unsigned i = 0; i < 2 * background_count; ++i)  // the second half is for the reads of applications
-    TRYV(threads.emplace_back(std::make_unique<IoThread>(*dependencies))
-             ->init_as_background_worker(settings.server.workers / background_count));
+  for (const http::BackgroundLane lane : http::kBackgroundLanes) {
+    const unsigned count = count_background_threads(lane, settings.server.workers);
+    for (unsigned i = 0; i < count; ++i) {
+      auto& thread = threads.emplace_back(std::make_unique<IoThread>(*dependencies));
+      TRYV(thread->init_as_background_worker(lane, settings.server.workers / count));
+      background_threads[lane].push_back(thread.get());
+    }
+  }
   for (unsigned i = 0; i < settings.server.workers; ++i) {
+    http::ByBackgroundLane<IoThread*> helpers;
+    for (const http::BackgroundLane lane : http::kBackgroundLanes)
+      helpers[lane] = background_threads[lane][i % background_threads[lane].size()];
     auto& thread = threads.emplace_back(std::make_unique<IoThread>(*dependencies));
-    TRY(port, thread->listen(i == 0 ? settings.server.port : port, *threads[i % background_count],
-                             *threads[background_count + i % background_count]));
+    TRY(port, thread->listen(i == 0 ? settings.server.port : port, helpers));
   }
   if (settings.protocols.nacos) TRYV(listen_nacos());
   if (settings.monitoring.enabled) {
@@ -457,7 +468,10 @@ Result<> Node::Impl::start_serving() {
     thread->start();
   is_running = true;
   log->set_forward_handler([this](const NodeId& from, std::string request, consensus::Log::ResponseCallback respond) {
-    threads.front()->post_forwarded_request(from, std::move(request), std::move(respond));  // a background thread
+    const http::HandlerCost cost = api::find_forwarded_request_cost(threads.front()->router(), request);
+    // The lane of reads is for applications. A forwarded request is a write or a login, however small it is.
+    const auto lane = cost == http::HandlerCost::bounded ? http::BackgroundLane::general : select_background_lane(cost);
+    background_threads[lane].front()->post_forwarded_request(from, std::move(request), std::move(respond));
   });
   return {};
 }
@@ -523,7 +537,7 @@ void Node::Impl::broadcast(const StateUpdatePtr& message, std::move_only_functio
   for (const std::string& user : message->unlocked_users)
     lockout.unlock(user);
   auto barrier = std::make_shared<Barrier>(settings.server.workers, std::move(on_done));
-  // A commit does not wait for the background threads, which may be busy. Each thread handles its queue in order, so
+  // A commit does not wait for the background threads, which may be busy. UpdateMailbox keeps the order, so
   // they still handle the message before any request that arrives or resumes later. They continue only when all threads
   // have it: a connection that returns from there must not see an older revision.
   for (const auto& thread : std::span(threads).first(threads.size() - settings.server.workers))
@@ -591,6 +605,7 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataDirectory data_
                                .log = *impl->log,
                                .queries = *impl->queries,
                                .io_thread = *impl->threads.front(),
+                               .urgent_thread = *impl->background_threads[http::BackgroundLane::urgent].front(),
                                .get_cluster_id = [node = impl.get()] { return node->cluster_id(); },
                                .archive = impl->archive.get(),
                                .backup_scheduler = impl->backups.get(),

@@ -191,8 +191,11 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
   CO_TRYV(validate_command(bytes));
   if (ctx.dry_run) {
     record_undisturbed_configs(services, std::move(undisturbed), std::nullopt);
+    // The SQL workers serve lists and histories, which must not wait for the dry run of an import.
+    constexpr std::size_t kMaxShortCommandBytes = 64u << 10;
+    const WorkKind kind = bytes.size() <= kMaxShortCommandBytes ? WorkKind::sql_query : WorkKind::parse;
     CO_TRY(const std::string checked,
-           co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::dry_run_command, bytes));
+           co_await query_state(services, ctx, kind, &state::Queries::dry_run_command, bytes));
     CO_TRY(const log::Outcome partial, parse_outcome(checked, key));
     co_return make_dry_run_outcome(services, command, partial);
   }

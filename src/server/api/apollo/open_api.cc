@@ -375,7 +375,8 @@ void add_open_api_routes(http::Router& router, service::ServiceContext& services
                                         return spring_error_response(services, error, request);
                                       });
     }
-    router.add(route.method, route.path, std::move(handler));
+    router.add(route.method, route.path, std::move(handler),
+               route.action == AuditAction::config_rollback ? http::HandlerCost::urgent : http::HandlerCost::unbounded);
   }
   const auto reject = [&services](http::Request& request) {
     return make_ready_task(reject_unsupported_route(services, request));

@@ -219,6 +219,7 @@ Task<Result<http::Response>> handle_get_beta(HttpExchange& exchange) {
 }
 
 Task<Result<http::Response>> handle_delete_beta(HttpExchange& exchange) {
+  const service::UrgentScope urgent(exchange.ctx);  // also for finding the beta
   CO_TRY(const ConfigAddress address, exchange.config_address());
   CO_TRYV(service::authorize(exchange.services, exchange.ctx, Permission::publish, AuditAction::change_stop, address));
   CO_TRY(const auto beta, co_await find_beta(exchange.services, exchange.ctx, address));
@@ -228,16 +229,18 @@ Task<Result<http::Response>> handle_delete_beta(HttpExchange& exchange) {
 
 void add_admin_routes(http::Router& router, const RouteContextPtr& route_context) {
   using http::Method;
-  const auto add = [&](Method method, const std::string& path, RouteHandler handler) {
+  const auto add = [&](Method method, const std::string& path, RouteHandler handler,
+                       http::HandlerCost cost = http::HandlerCost::unbounded) {
     router.add(method, "/nacos/v3/admin/cs/" + path,
                method == http::Method::get ? make_handler(route_context, handler, ApiVersion::v3)
-                                           : make_write_handler(route_context, handler, ApiVersion::v3));
+                                           : make_write_handler(route_context, handler, ApiVersion::v3),
+               cost);
   };
   add(Method::get, "config", get_detail);
   add(Method::post, "config", handle_post_config);
   add(Method::delete_, "config", handle_delete_config);
   add(Method::get, "config/beta", handle_get_beta);
-  add(Method::delete_, "config/beta", handle_delete_beta);
+  add(Method::delete_, "config/beta", handle_delete_beta, http::HandlerCost::urgent);
   add(Method::get, "config/list", list_page);
   add(Method::get, "history/configs", list_namespace);
   router.add(Method::get, "/nacos/v2/cs/history/configs", make_handler(route_context, list_namespace, ApiVersion::v2));

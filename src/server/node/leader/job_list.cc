@@ -41,17 +41,17 @@ rollout::Dependencies make_rollout_dependencies(const LeaderJobContext& context,
   };
   const auto check_step = [&](ChangeNumber number) {
     RaftFuture<log::Command> checked;
-    context.io_thread.check_change_step(number, checked.make_completion_callback());
+    context.urgent_thread.check_change_step(number, checked.make_completion_callback());
     return checked.get(stop);
   };
   const auto find_risks = [&](ChangeNumber number) {
     RaftFuture<service::RollbackRisks> risks;
-    context.io_thread.find_rollback_risks(number, risks.make_completion_callback());
+    context.urgent_thread.find_rollback_risks(number, risks.make_completion_callback());
     return risks.get(stop);
   };
   const auto roll_back = [&](const log::StopChange& failure) {
     RaftFuture<void> done;
-    context.io_thread.roll_back_failed_change(failure, done.make_completion_callback());
+    context.urgent_thread.roll_back_failed_change(failure, done.make_completion_callback());
     return done.get(stop);
   };
   return {.queries = context.queries,

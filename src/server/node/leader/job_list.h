@@ -27,7 +27,8 @@ struct LeaderJobContext {
   const Clock& clock;
   consensus::Log& log;
   const state::Queries& queries;
-  IoThread& io_thread;                          // publishes pending changes, and checks steps
+  IoThread& io_thread;                          // publishes pending changes
+  IoThread& urgent_thread;                      // checks steps, and rolls back
   std::function<std::string()> get_cluster_id;  // "" until there is a cluster; thread-safe
   archive::Archive* archive;                    // null without an archive
   BackupScheduler* backup_scheduler;            // null if scheduled backups are disabled

@@ -113,9 +113,11 @@ void add_change_routes(RouteRegistry& routes) {
   routes.add_route(contract::kUpdateChange, handle_update_change, {.json_limits = limits});
   routes.add_route(contract::kReviewChange, handle_review_change, {.json_limits = audience_limits});
   routes.add_route(contract::kPublishChange, handle_publish_change, {.json_limits = audience_limits});
-  routes.add_route(contract::kPauseChange, handle_change_action<service::pause_change>);
+  routes.add_route(contract::kPauseChange, handle_change_action<service::pause_change>,
+                   {.cost = http::HandlerCost::urgent});
   routes.add_route(contract::kResumeChange, handle_change_action<service::resume_change>);
-  routes.add_route(contract::kStopChange, handle_change_action<service::stop_change>);
+  routes.add_route(contract::kStopChange, handle_change_action<service::stop_change>,
+                   {.cost = http::HandlerCost::urgent});
 }
 
 }  // namespace cc::api::native

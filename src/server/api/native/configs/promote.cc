@@ -23,10 +23,11 @@ Task<Result<Reply<contract::PromotionResponse>>> promote(service::ServiceContext
 }  // namespace
 
 void add_promote_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kCompareConfigs, service::compare_scopes);
+  routes.add_route(contract::kCompareConfigs, service::compare_scopes, {.cost = http::HandlerCost::bulk});
   routes.add_route(
       contract::kPromoteConfigs, promote,
-      {.json_limits = {.max_bytes = routes.services().limits.max_transfer_bytes, .max_values = kMaxPromotedValues}});
+      {.json_limits = {.max_bytes = routes.services().limits.max_transfer_bytes, .max_values = kMaxPromotedValues},
+       .cost = http::HandlerCost::bulk});
   routes.add_route(contract::kReadEnvironmentKeyPatterns, service::read_environment_key_patterns);
   routes.add_route(contract::kPutEnvironmentKeyPatterns, service::put_environment_key_patterns);
 }

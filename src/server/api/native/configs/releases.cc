@@ -180,7 +180,7 @@ Task<Result<Reply<contract::PublishResponse>>> roll_back_config(service::Service
 
 void add_release_routes(RouteRegistry& routes) {
   routes.add_route(contract::kReadReleases, get_releases);
-  routes.add_route(contract::kRollBackConfig, roll_back_config);
+  routes.add_route(contract::kRollBackConfig, roll_back_config, {.cost = http::HandlerCost::urgent});
 }
 
 }  // namespace cc::api::native

@@ -100,9 +100,9 @@ void add_revision_routes(RouteRegistry& routes) {
   routes.add_raw_route(contract::kWatchRevisions, std::bind_front(watch_revisions, std::ref(routes.services())));
   routes.add_route(contract::kReadOutcome, service::read_request_outcome);
   routes.add_route(contract::kReadRevision, service::describe_revision);
-  routes.add_route(contract::kRollBackRevision, roll_back);
+  routes.add_route(contract::kRollBackRevision, roll_back, {.cost = http::HandlerCost::urgent});
   routes.add_route(contract::kPreviewRollback, service::preview_rollback);
-  routes.add_route(contract::kRollBack, roll_back_target);
+  routes.add_route(contract::kRollBack, roll_back_target, {.cost = http::HandlerCost::urgent});
 }
 
 }  // namespace cc::api::native

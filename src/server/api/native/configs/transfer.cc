@@ -102,21 +102,23 @@ Task<Result<Reply<contract::Empty>>> mark_import_steps(service::ServiceContext& 
 }  // namespace
 
 void add_import_export_routes(RouteRegistry& routes) {
-  routes.add_route(
-      contract::kExportEnvironment, [](service::ServiceContext& services, const service::RequestContext& ctx,
-                                       contract::ExportEnvironmentRequest target, http::Request& request) {
-        return send_export(services, ctx,
-                           {.environment = std::move(target.environment), .application = {}, .reveal = target.reveal},
-                           request);
-      });
-  routes.add_route(contract::kExportApplication, send_export);
+  routes.add_route(contract::kExportEnvironment,
+                   [](service::ServiceContext& services, const service::RequestContext& ctx,
+                      contract::ExportEnvironmentRequest target, http::Request& request) {
+                     return send_export(
+                         services, ctx,
+                         {.environment = std::move(target.environment), .application = {}, .reveal = target.reveal},
+                         request);
+                   },
+                   {.cost = http::HandlerCost::bulk});
+  routes.add_route(contract::kExportApplication, send_export, {.cost = http::HandlerCost::bulk});
   routes.add_route(contract::kListMigratedConfigs, service::list_migrated_configs);
   routes.add_route(contract::kListImportMarks, service::list_import_marks);
   routes.add_route(contract::kPutImportMarks, mark_import_steps);
   routes.add_route(contract::kImportEnvironment, receive_import<contract::ImportEnvironmentRequest>,
-                   {.fingerprint_source = RequestFingerprintSource::handler});
+                   {.cost = http::HandlerCost::bulk, .fingerprint_source = RequestFingerprintSource::handler});
   routes.add_route(contract::kImportApplication, receive_import<contract::ImportApplicationRequest>,
-                   {.fingerprint_source = RequestFingerprintSource::handler});
+                   {.cost = http::HandlerCost::bulk, .fingerprint_source = RequestFingerprintSource::handler});
 }
 
 }  // namespace cc::api::native

@@ -89,7 +89,7 @@ void add_scope_routes(RouteRegistry& routes) {
   routes.add_route(contract::kListEnvironments, list_environments);
   routes.add_route(contract::kReadEnvironment, read_environment);
   routes.add_route(contract::kPutEnvironment, put_environment);
-  routes.add_route(contract::kCopyEnvironment, copy_environment);
+  routes.add_route(contract::kCopyEnvironment, copy_environment, {.cost = http::HandlerCost::bulk});
   routes.add_route(contract::kDeleteEnvironment, delete_environment);
   routes.add_route(contract::kListApplications, service::list_applications);
   routes.add_route(contract::kReadApplication,
