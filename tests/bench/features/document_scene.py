@@ -2,8 +2,9 @@
 
 import json
 
+from features.meter import index_seconds, wait_until_settled
 from features.scene import CHANGE_NUMBER, Scene, feature
-from features.shapes import SHAPES
+from features.shapes import SHAPES, YAML
 from harness.changes import change_path, open_change, stop
 from harness.client import config_path, draft_path, releases_path
 
@@ -30,6 +31,10 @@ def is_merged(shape):
 
 def is_ordinary(shape):
     return shape.is_ordinary
+
+
+def is_merged_and_ordinary(shape):
+    return shape.is_merged and shape.is_ordinary
 
 
 class LargeDocument(Scene):
@@ -62,15 +67,15 @@ class LargeDocument(Scene):
         self.admin.publish(self.locate(application), self.document.text, **query)
         return application
 
-    def cli_if_ordinary(self, *arguments, **kwargs):
-        """For commands that only pass a content on, so that its shape cannot matter to them."""
-        if self.shape.is_ordinary:
+    def cli_for_yaml(self, *arguments, **kwargs):
+        """For commands that only pass a content on, so that its format and shape cannot matter to them."""
+        if self.shape is YAML:
             self.cli(*arguments, **kwargs)
 
     @feature("publish")
     def publish(self):
         self.http("PUT", config_path(self.address), self.edit(), shows=CHANGE_NUMBER)
-        if self.shape.is_ordinary:
+        if self.shape is YAML:
             self.cli(
                 "publish", self.address, "--file", self.write_file(self.name, self.edit()), "--force", shows="release"
             )
@@ -84,7 +89,7 @@ class LargeDocument(Scene):
         assert ours.latest_value in merged and self.document.latest_value in merged
         self.publish_edit()
 
-    @feature("get", is_ordinary)
+    @feature("get", lambda shape: shape is YAML)
     def get(self):
         self.http("GET", config_path(self.address), shows=self.document.latest_value)
         self.cli("get", self.address, shows=self.document.latest_value)
@@ -98,7 +103,7 @@ class LargeDocument(Scene):
     def merged(self):
         self.publish_edit()
         self.http("POST", "/v1/merged/dev/shop/default", {"resolve": True}, shows=self.document.latest_value)
-        self.cli_if_ordinary("get", "dev/shop", "--merged", "--as", "yaml", shows=self.document.latest_value)
+        self.cli_for_yaml("get", "dev/shop", "--merged", "--as", "yaml", shows=self.document.latest_value)
 
     @feature("overlay", lambda shape: shape.is_merged and shape.is_ordinary and shape.format != "env")
     def overlay(self):
@@ -107,17 +112,16 @@ class LargeDocument(Scene):
         self.http("PUT", config_path(address), overlay.text, step="publish", shows='"release":1')
         self.http("POST", f"/v1/merged/{application}/default", {}, step="merged", shows=overlay.latest_value)
 
-    @feature("other protocols", lambda shape: shape.format in ("yaml", "properties"))
+    @feature("other protocols", lambda shape: str(shape) in ("yaml", "properties"))
     def other_protocols(self):
         self.publish_edit()
         namespace, shows = self.name.removesuffix(".properties"), self.document.latest_value
         self.http("GET", "/spring/dev/shop/default", interface="Spring", shows=shows)
-        if self.shape.is_ordinary:
-            self.http("GET", "/spring/dev/shop-default.yml", step="as a file", interface="Spring", shows=shows)
-            self.http("GET", f"/apollo/dev/configs/shop/default/{namespace}", interface="Apollo", shows=shows)
-            self.http("GET", f"/v1/kv/{self.address}", interface="Consul", shows=self.address)
+        self.http("GET", "/spring/dev/shop-default.yml", step="as a file", interface="Spring", shows=shows)
+        self.http("GET", f"/apollo/dev/configs/shop/default/{namespace}", interface="Apollo", shows=shows)
+        self.http("GET", f"/v1/kv/{self.address}", interface="Consul", shows=self.address)
 
-    @feature("agent and run", lambda shape: shape.is_merged and shape.is_ordinary)
+    @feature("agent and run", is_merged_and_ordinary)
     def agent_and_run(self):
         output = {
             "path": str(self.command.home / f"{self.make_name()}.json"),
@@ -150,17 +154,24 @@ class LargeDocument(Scene):
         self.admin.put(f"/v1/schemas/{address}", SCHEMA, expect=201)
         self.http("PUT", config_path(address), self.document.edit().text, step="publish", shows='"release":2')
 
-    @feature("propose a schema", lambda shape: shape.is_merged and shape.is_ordinary)
+    @feature("propose a schema", is_merged_and_ordinary)
     def propose_schema(self):
         address = self.locate(f"dev/{self.make_name()}")
         self.admin.publish(address, self.make_document(self.size // 40).text)  # a schema can have 256 KiB
         self.cli("schema", "propose", address, shows="properties")
 
-    @feature("search")
+    @feature("search index")
+    def update_search_index(self):
+        wait_until_settled(self.node.process.pid)
+        with self.measure("after a publish", "HTTP", index_seconds):
+            self.publish_edit()
+            wait_until_settled(self.node.process.pid)
+
+    @feature("search", is_ordinary)
     def search(self):
         value = self.document.latest_value
         self.http("GET", "/v1/configs", application="shop", q=value, **{"in": "all"}, shows=self.address)
-        self.cli_if_ordinary("secret", "find", "dev/shop", "-o", "json", step="for passwords", shows="[]")
+        self.cli_for_yaml("secret", "find", "dev/shop", "-o", "json", step="for passwords", shows="[]")
 
     @feature("diff of releases")
     def diff_releases(self):
@@ -173,7 +184,7 @@ class LargeDocument(Scene):
     @feature("diff of environments", max_publishes=3)
     def diff_environments(self):
         self.http("GET", "/v1/compare", left="dev/shop", right="staging/shop", shows=self.name)
-        self.cli_if_ordinary("diff", "dev/shop", "staging/shop", shows=self.name)
+        self.cli_for_yaml("diff", "dev/shop", "staging/shop", shows=self.name)
 
     @feature("promote", max_publishes=5)
     def promote(self):
@@ -181,23 +192,23 @@ class LargeDocument(Scene):
         self.http("POST", "/v1/promote", {"from": "dev/shop", "to": "staging"}, shows='"saved":true')
         assert self.document.latest_value in self.admin.get(draft, expect=200).text
         self.admin.delete(draft, expect=200)
-        self.cli_if_ordinary("promote", "dev/shop", "staging", "--dry-run", step="dry run", shows=self.name)
+        self.cli_for_yaml("promote", "dev/shop", "staging", "--dry-run", step="dry run", shows=self.name)
 
     @feature("blame")
     def blame(self):
         address = self.locate(self.publish_copy())
         self.admin.publish(address, self.document.edit().text)
         self.http("GET", f"/v1/blame/{address}", shows='"release":2')
-        self.cli_if_ordinary("explain", address, shows="admin")
+        self.cli_for_yaml("explain", address, shows="admin")
 
-    @feature("explain", has_keys)
+    @feature("explain", is_merged_and_ordinary)
     def explain(self):
         application = self.publish_copy()
         key, value = self.document.entries().popitem()
         self.http("GET", f"/v1/explain/{application}/default", key=key, step="a key", shows=value)
-        self.cli_if_ordinary("explain", application, step="all keys", shows=value)
+        self.cli_for_yaml("explain", application, step="all keys", shows=".pool.size")
 
-    @feature("draft", is_ordinary)
+    @feature("draft", lambda shape: shape is YAML)
     def draft(self):
         self.http("PUT", draft_path(self.address), self.edit(), step="save", shows='"valid":true')
         self.cli("draft", "publish", self.address, "--yes", step="publish", shows="release")
@@ -209,7 +220,7 @@ class LargeDocument(Scene):
         self.cli("change", "show", change["number"], step="show", shows=self.document.latest_value)
         self.http("POST", change_path(change, "publish"), {}, step="publish", shows='"published"')
 
-    @feature("merge into changes", lambda shape: has_keys(shape) and shape.is_ordinary)
+    @feature("merge into changes", is_merged_and_ordinary)
     def merge_into_changes(self):
         ours = self.document.edit(part=25)
         body = {"edits": [{"address": self.address, "content": ours.text}], "targeting": {"percent": 20}}

@@ -5,10 +5,12 @@ import math
 import random
 import re
 import shutil
+import statistics
 import traceback
 
 from common import Measurement, log_progress
 from features import access_scenes, config_scenes, document_scene, history_scenes, library_scene
+from features.meter import Cost
 
 SCENES = [
     document_scene.LargeDocument,
@@ -24,23 +26,33 @@ MEMORY_RESOLUTION_BYTES = 1 << 20
 CONCURRENT_SCENES = 6
 
 
+def summarize(runs, timed_runs):
+    """{(step, interface): {process: Cost}} with the median time and the highest peak, since reused memory hides one."""
+    return {
+        call: {
+            process: Cost(
+                statistics.median(run[call][process].seconds for run in timed_runs),
+                max(run[call][process].peak_bytes for run in runs),
+            )
+            for process in costs
+        }
+        for call, costs in runs[0].items()
+    }
+
+
 class Results:
-    """The costs of one feature, combined over its runs: {(step, interface): {process: Cost}} for each size."""
+    """The costs of one feature over its rounds, as summarize() returns them: `usual` and `large`."""
 
     def __init__(self, feature, scenes):
-        self.feature, self._scenes = feature, scenes
-        self.usual, self.large = {}, {}
+        self.feature, (self._usual_scene, self._large_scene) = feature, scenes
+        # The time of a first call includes one-time work, which would make the growth look smaller.
+        self._usual_runs, self._large_runs = [self._usual_scene.run(feature, measures_memory=True)], []
 
-    def run_usual(self):
-        self._run(self._scenes[0], self.usual)
-
-    def run_large(self):
-        self._run(self._scenes[1], self.large)
-
-    def _run(self, scene, combined):
-        for call, costs in scene.run(self.feature, is_repeated=bool(combined)).items():
-            earlier = combined.get(call, costs)
-            combined[call] = {process: cost.combine(earlier[process]) for process, cost in costs.items()}
+    def run_round(self):
+        self._usual_runs.append(self._usual_scene.run(self.feature, measures_memory=False))
+        self._large_runs.append(self._large_scene.run(self.feature, measures_memory=not self._large_runs))
+        self.usual = summarize(self._usual_runs, self._usual_runs[1:])
+        self.large = summarize(self._large_runs, self._large_runs)
 
     def compare(self, subject, publish):
         """The Measurements. `publish` has the Results of that feature."""
@@ -86,19 +98,16 @@ def report_failure(name):
 
 
 def measure_feature(results, subject, publish, rounds):
-    """The usual size always runs twice, since its first run also warms the node up. A figure near or beyond its target gets
-    further rounds of both sizes."""
-    results.run_usual()
-    results.run_usual()
-    results.run_large()
-    for _ in range(rounds - 1):
-        if all(row.figure < 0.9 * row.maximum for row in results.compare(subject, publish)):
+    """Repeats the feature while one of its figures is beyond its target. Noise does not double a figure."""
+    for number in range(rounds):
+        if number > 0 and results.feature.max_publishes:
+            publish.run_round()
+        results.run_round()
+        rows = list(results.compare(subject, publish))
+        gap = max(row.figure / row.maximum for row in rows)
+        if gap <= 1 or (gap > 2 and number > 0):
             break
-        results.run_usual()
-        results.run_large()
-        if results.feature.max_publishes:
-            publish.run_large()
-    return list(results.compare(subject, publish))
+    return rows
 
 
 def measure_scene(scene_class, shape, features, directory, options):
@@ -111,8 +120,8 @@ def measure_scene(scene_class, shape, features, directory, options):
     try:
         with make_scene(size) as usual, make_scene(GROWTH * size) as large:
             for feature in features:
-                results[feature.name] = Results(feature, (usual, large))
                 try:
+                    results[feature.name] = Results(feature, (usual, large))
                     measurements += measure_feature(
                         results[feature.name], subject, results.get("publish"), options.rounds
                     )

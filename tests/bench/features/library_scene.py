@@ -12,9 +12,7 @@ from harness.conformance.application import Application
 from harness.conformance.subjects import LIBRARIES, Program, build
 
 # The server merges, so a library sees little of a format. The list fills a field, and the others are unused keys.
-_SHAPES = [
-    shape for shape in SHAPES if str(shape) in ("yaml", "properties", "yaml, one wide map", "json, a list of values")
-]
+_SHAPES = [shape for shape in SHAPES if str(shape) in ("yaml", "properties", "json, a list of values")]
 
 
 @functools.cache

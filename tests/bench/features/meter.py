@@ -9,11 +9,11 @@ import subprocess
 import tempfile
 import time
 
-from common import cpu_seconds
+from common import cpu_seconds, thread_seconds
 from harness.node import wait_until
 
-# A node reuses freed memory for 0.3 s before it returns it. Until then, a peak would be too low.
-MEMORY_RETURN_SECONDS = 0.5
+# A node updates its search index 0.5 s after a commit. It reuses freed memory for 0.3 s, which would hide a peak.
+SETTLING_SECONDS = 0.55
 
 
 @dataclasses.dataclass
@@ -23,9 +23,14 @@ class Cost:
     seconds: float = 0
     peak_bytes: int = 0
 
-    def combine(self, other):
-        """Of two runs of the same call. Noise only adds time, and reused memory only hides a peak."""
-        return Cost(min(self.seconds, other.seconds), max(self.peak_bytes, other.peak_bytes))
+
+def index_seconds(pid):
+    return thread_seconds(pid, "cc-index")
+
+
+def request_seconds(pid):
+    """A node's CPU time without that for its search index, which follows later and would count for another call."""
+    return cpu_seconds(pid) - index_seconds(pid)
 
 
 def read_memory(pid):
@@ -53,16 +58,27 @@ def wait_until_idle(pid):
     wait_until(is_idle, "the process is idle")
 
 
+def wait_until_settled(pid):
+    """Waits until a node has updated its search index, and has returned the memory that it no longer uses."""
+
+    def has_rested():
+        wait_until_idle(pid)
+        before = cpu_seconds(pid)
+        time.sleep(SETTLING_SECONDS)
+        return cpu_seconds(pid) - before < 0.01 and not _has_runnable_thread(pid)
+
+    wait_until(has_rested, "the node has settled")
+
+
 @contextlib.contextmanager
-def measure_process(pid, pause_seconds=0):
-    """Yields a Cost, which has its figures after the block. The block starts once the process has been idle for the pause."""
+def measure_process(pid, clock=cpu_seconds):
+    """Yields a Cost, which has its figures after the block. `clock` returns the CPU seconds of a process so far."""
     wait_until_idle(pid)
-    time.sleep(pause_seconds)
     pathlib.Path(f"/proc/{pid}/clear_refs").write_text("5")  # resets VmHWM
-    cost, before, started_at = Cost(), read_memory(pid), cpu_seconds(pid)
+    cost, before, started_at = Cost(), read_memory(pid), clock(pid)
     yield cost
     wait_until_idle(pid)
-    cost.seconds, after = cpu_seconds(pid) - started_at, read_memory(pid)
+    cost.seconds, after = clock(pid) - started_at, read_memory(pid)
     code_bytes = after["RssFile"] - before["RssFile"]  # a first call maps pages of the program
     cost.peak_bytes = max(0, after["VmHWM"] - before["VmRSS"] - code_bytes)
 

@@ -35,9 +35,14 @@ def time_rollbacks(client, is_finished):
     return durations
 
 
+def weighted_mean(durations):
+    """Weighs each rollback by its time. One that is held up also keeps others from starting, so a plain mean hides it."""
+    return statistics.fmean(durations, weights=durations)
+
+
 def format_durations(rounds):
     durations = [duration for durations in rounds for duration in durations]
-    return f"mean {statistics.mean(durations) * 1000:,.1f} ms, slowest {max(durations) * 1000:,.0f} ms"
+    return f"mean {weighted_mean(durations) * 1000:,.1f} ms, slowest {max(durations) * 1000:,.0f} ms"
 
 
 def measure_rollback(directory, options):
@@ -69,7 +74,7 @@ def measure_rollback(directory, options):
                     f"rollback beside {name} of {count:,} configs: mean time, against alone",
                     format_durations(beside),
                     format_durations(alone),
-                    ratio(map(statistics.mean, beside), map(statistics.mean, alone)),
+                    ratio(map(weighted_mean, beside), map(weighted_mean, alone)),
                     maximum=3,
                     unit="×",
                 )

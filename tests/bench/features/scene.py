@@ -5,7 +5,7 @@ import dataclasses
 import itertools
 from collections.abc import Callable
 
-from features.meter import MEMORY_RETURN_SECONDS, measure_process, run_measured
+from features.meter import measure_process, request_seconds, run_measured, wait_until_settled
 from features.shapes import YAML, Document, make_word
 from harness.client import log_in
 from harness.command import Command
@@ -42,7 +42,7 @@ class Scene:
         self.directory, self.shape, self.size, self.random = directory, shape, size, random
         self.resources = contextlib.ExitStack()
         self._numbers = itertools.count()
-        self._costs, self._pause_seconds = {}, 0
+        self._costs, self._measures_memory = {}, False
 
     @classmethod
     def list_features(cls, shape):
@@ -70,9 +70,9 @@ class Scene:
     def prepare(self):
         raise NotImplementedError
 
-    def run(self, feature, is_repeated):
-        """Returns {(step, interface): {"node": Cost, "client": Cost}}. A repetition is only for the CPU time."""
-        self._costs, self._pause_seconds = {}, 0 if is_repeated else MEMORY_RETURN_SECONDS
+    def run(self, feature, measures_memory):
+        """Returns {(step, interface): {"node": Cost, "client": Cost}}. It takes pauses to measure the node's memory."""
+        self._costs, self._measures_memory = {}, measures_memory
         feature.run(self)
         return self._costs
 
@@ -99,11 +99,13 @@ class Scene:
     # --- measured calls ---
 
     @contextlib.contextmanager
-    def measure(self, step, interface):
+    def measure(self, step, interface, clock=request_seconds):
         """Measures the node during the block. Yields the costs, to which the block can add that of a "client"."""
         assert (step, interface) not in self._costs, f"two calls are named {step!r}"
         costs = self._costs[step, interface] = {}
-        with measure_process(self.node.process.pid, self._pause_seconds) as costs["node"]:
+        if self._measures_memory:
+            wait_until_settled(self.node.process.pid)
+        with measure_process(self.node.process.pid, clock) as costs["node"]:
             yield costs
 
     def http(self, method, path, body=None, *, shows, step="", interface="HTTP", headers=None, **query):

@@ -34,6 +34,7 @@ class Shape:
 
 
 _DEPTH = 30
+_YAML = "# About $word\n$name:\n  label: $word\n  enabled: true\n  pool:\n    size: $value\n    idle: 30s\n  tags: [a, $word]\n"
 _JSON = '{"label":"$word","enabled":true,"pool":{"size":$value,"idle":"30s"},"tags":["a","$word"]}'
 _XML = '<$name label="$word"><enabled>true</enabled><pool><size>$value</size><idle>30s</idle></pool></$name>'
 
@@ -41,7 +42,7 @@ SHAPES = [
     Shape(
         "yaml",
         "ordinary",
-        "# About $word\n$name:\n  label: $word\n  enabled: true\n  pool:\n    size: $value\n    idle: 30s\n  tags: [a, $word]\n",
+        _YAML,
         "$name.pool.size",
     ),
     Shape("yaml", "one wide map", "  $name: $value\n", "limits.$name", head="limits:\n"),
@@ -60,7 +61,7 @@ SHAPES = [
         "$name.size",
         head="defaults: &defaults\n  enabled: true\n  idle: 30s\n",
     ),
-    Shape("yaml", "many documents", "$name:\n  label: $word\n  size: $value\n", None, separator="---\n"),
+    Shape("yaml", "many documents", _YAML, None, separator="---\n"),
     Shape("yaml", "one long value", "  echo $name $word $value\n", None, head="script: |\n"),
     Shape(
         "json",
