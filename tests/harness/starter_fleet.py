@@ -70,7 +70,8 @@ class Instance:
     def __init__(self, fleet, directory, ip):
         self.ip, self.port, self._is_closed = ip, fleet.ports.take(), threading.Event()
         center = fleet.center.port
-        self._proxy = SourceAddressProxy(ip, [center, center + 1000])
+        self._directory, self._node_ports, self._starts = directory, [center, center + 1000], 1
+        self.connect()
         properties = {
             "spring.application.name": "shop",
             "server.address": ip,
@@ -82,10 +83,24 @@ class Instance:
         }
         options = [*public_clients.FAST_START_JVM_OPTIONS, *(f"-D{key}={value}" for key, value in properties.items())]
         # Spring Boot logs to standard output, and a failed test shows standard error.
-        self.program = Program(
-            directory, ["sh", "-c", 'exec "$@" >&2', "sh", "java", "-Xmx256m", *options, "-jar", fleet.jar], {}
-        )
+        self._command = ["sh", "-c", 'exec "$@" >&2', "sh", "java", "-Xmx256m", *options, "-jar", fleet.jar]
+        self.program = Program(directory, self._command, {})
         threading.Thread(target=self._send_requests, daemon=True).start()
+
+    def connect(self) -> None:
+        """Lets the process reach the node."""
+        self._proxy = SourceAddressProxy(self.ip, self._node_ports)
+
+    def restart(self, *, is_offline: bool) -> Program:
+        """Kills the process, and returns a new one that has the same files."""
+        self.program.close()
+        self._proxy.close()
+        if not is_offline:
+            self.connect()
+        self._starts += 1
+        directory = self._directory / f"start-{self._starts}"
+        self.program = Program(directory, self._command, {"HOME": str(self._directory)})
+        return self.program
 
     def order(self):
         """The response to a request, its status if it fails, or None without one."""

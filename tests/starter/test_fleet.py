@@ -184,3 +184,30 @@ def test_stop_undoes_the_creation_of_an_apollo_namespace(fleet):
     wait_until(lambda: 500 in fleet.orders(), "an instance has taken it")
     fleet.stop(change)
     fleet.wait_for_orders(before)
+
+
+# It comes last, because it leaves an instance that cannot start.
+@pytest.mark.parametrize("fleet", ["apollo", "nacos", "nacos-bootstrap-2.7"], indirect=True)
+def test_start_from_the_cache_takes_placeholders_but_never_changes_a_password(fleet):
+    def publish(banner):
+        fleet.admin.publish(MAIN, content + f"shop.banner: {banner}\n")
+
+    fleet.admin.put("/v1/environments/prod", {"production": False}, expect=200)
+    instance, order = fleet.instances[0], fleet.instances[0].order()
+    content = "".join(line for line in fleet.center.read(MAIN).splitlines(keepends=True) if "banner" not in line)
+    publish("${missing:first}")
+    fleet.wait_for_orders(order | {"banner": "first"})
+    instance.restart(is_offline=True).wait_for_log("Started Shop", 240)
+    eventually(instance.order, order | {"banner": "first"})
+
+    # On two cores, nacos-client 3.0.3 gets no changes after a start without a server.
+    if fleet.setup is not SETUPS["nacos"]:
+        instance.connect()
+        publish("${missing:second}")
+        eventually(instance.order, order | {"banner": "second"})
+
+    # The client puts the release into its cache before the starter refuses the start.
+    instance.program.close()
+    publish(fleet.admin.post("/v1/encrypt/prod/shop", b"k9${x:y}T2", expect=200).json()["encrypted"])
+    instance.restart(is_offline=False).wait_for_log("placeholder in the password of shop.banner", 240)
+    instance.restart(is_offline=True).wait_for_log("value of shop.banner, and no node has said", 240)

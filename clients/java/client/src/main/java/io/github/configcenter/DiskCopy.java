@@ -8,10 +8,6 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.attribute.UserPrincipal;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -95,7 +91,7 @@ final class DiskCopy {
   /** Returns null unless it is a regular file of this user, because the directory may be shared. */
   private byte[] read() {
     try {
-      if (path == null || !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS) || !isOwn()) {
+      if (path == null || !PrivateFiles.isOwn(path)) {
         return null;
       }
       try (InputStream file = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
@@ -154,21 +150,7 @@ final class DiskCopy {
       return;
     }
     try {
-      byte[] content = encode(snapshot);
-      if (isPosix()) {
-        Files.createDirectories(
-            path.getParent(),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-      } else {
-        Files.createDirectories(path.getParent());
-      }
-      Path temporary = Files.createTempFile(path.getParent(), null, null); // mode 0600
-      try {
-        Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
-      } finally {
-        Files.deleteIfExists(temporary);
-      }
+      PrivateFiles.replace(path, encode(snapshot));
     } catch (IOException error) {
       ConfigClient.LOG.warning(
           "Cannot write the copy on disk: " + error + ". Set CONFIG_CENTER_COPIES to a directory.");
@@ -191,24 +173,6 @@ final class DiskCopy {
         "The copy on disk is saved without its secrets, so a start that needs them also needs a"
             + " server. Set CONFIG_CENTER_COPY_KEY.");
     return content;
-  }
-
-  private boolean isPosix() {
-    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
-  }
-
-  private boolean isOwn() throws IOException {
-    UserPrincipal owner = Files.getOwner(path, LinkOption.NOFOLLOW_LINKS);
-    if (!isPosix() || owner.getName().equals(System.getProperty("user.name"))) {
-      return true;
-    }
-    // The user of a container often has no name, and Java cannot tell its ID. A new file can.
-    Path probe = Files.createTempFile(path.getParent(), null, null);
-    try {
-      return owner.equals(Files.getOwner(probe, LinkOption.NOFOLLOW_LINKS));
-    } finally {
-      Files.delete(probe);
-    }
   }
 
   private static String hash(String text) {

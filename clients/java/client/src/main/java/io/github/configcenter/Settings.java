@@ -85,10 +85,7 @@ final class Settings {
       throw new SettingsException(
           "The name or the labels of the instance contain control characters. Remove them.");
     }
-    copies =
-        "none".equals(setting.apply("COPIES"))
-            ? null
-            : or(file.apply("COPIES"), defaultCopies(environment));
+    copies = copiesDirectory(options.variables.get("COPIES"), environment);
     copyKey = setting.apply("COPY_KEY");
     metricsUrl = probeUrl("metrics", setting.apply("METRICS_URL"));
     healthUrl = probeUrl("health", setting.apply("HEALTH_URL"));
@@ -247,7 +244,12 @@ final class Settings {
     }
   }
 
-  private static Path defaultCopies(Map<String, String> environment) {
+  /** Returns null if copies are off. Without an option, the environment decides. */
+  static Path copiesDirectory(String option, Map<String, String> environment) {
+    String setting = or(emptyToNull(option), emptyToNull(environment.get("CONFIG_CENTER_COPIES")));
+    if (setting != null) {
+      return setting.equals("none") ? null : Paths.get(setting);
+    }
     String home = or(emptyToNull(environment.get("HOME")), System.getProperty("user.home"));
     Path cache = Paths.get(or(emptyToNull(environment.get("XDG_CACHE_HOME")), home + "/.cache"));
     return cache.isAbsolute() ? cache.resolve("config-center") : null;

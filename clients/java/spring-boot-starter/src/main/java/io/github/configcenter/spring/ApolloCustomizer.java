@@ -12,6 +12,13 @@ import com.ctrip.framework.apollo.util.http.HttpResponse;
  * Environment already has the new values. apollo-client creates it.
  */
 public final class ApolloCustomizer implements ApolloInjectorCustomizer {
+  private static volatile boolean isInUse;
+
+  /** Returns false if the application has its own HttpClient, or Apollo only reads local files. */
+  static boolean isInUse() {
+    return isInUse;
+  }
+
   @Override
   public <T> T getInstance(Class<T> type) {
     return type == HttpClient.class
@@ -31,6 +38,10 @@ public final class ApolloCustomizer implements ApolloInjectorCustomizer {
   }
 
   private static final class GuardedHttpClient extends DefaultHttpClient {
+    GuardedHttpClient() {
+      isInUse = true;
+    }
+
     @Override
     @SuppressWarnings("unchecked")
     public <T> HttpResponse<T> doGet(HttpRequest request, Class<T> type) {

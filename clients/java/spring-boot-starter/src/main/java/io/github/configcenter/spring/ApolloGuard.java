@@ -3,6 +3,7 @@ package io.github.configcenter.spring;
 import com.ctrip.framework.apollo.build.ApolloInjector;
 import com.ctrip.framework.apollo.core.dto.ApolloConfig;
 import com.ctrip.framework.apollo.exceptions.ApolloConfigStatusCodeException;
+import com.ctrip.framework.apollo.spring.config.ConfigPropertySource;
 import com.ctrip.framework.apollo.util.ConfigUtil;
 import com.ctrip.framework.apollo.util.http.HttpRequest;
 import com.ctrip.framework.apollo.util.http.HttpResponse;
@@ -11,9 +12,9 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -21,15 +22,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.Ordered;
-import org.springframework.core.env.CompositePropertySource;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.PropertySources;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
@@ -37,9 +39,6 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
  * keeps its values, and only asks again at the next notification or after five minutes.
  */
 final class ApolloGuard {
-  /** Starts the name of each source that holds namespaces. */
-  static final String SOURCE_PREFIX = "Apollo";
-
   private static final int OK = 200;
   private static final int NOT_MODIFIED = 304;
   private static final int NOT_FOUND = 404;
@@ -78,7 +77,8 @@ final class ApolloGuard {
 
   void started(Guard guard) {
     if (FOLLOWED.isEmpty()
-        && guard.runningSources().stream().anyMatch(each -> !namespacesIn(each).isEmpty())) {
+        && guard.runningSources().stream()
+            .anyMatch(each -> !Sources.namespacesIn(each).isEmpty())) {
       Guard.log.warn("Changes may not be checked, because no read of apollo-client has been seen");
     }
     this.guard = guard;
@@ -90,6 +90,28 @@ final class ApolloGuard {
   void stop() {
     active = null;
     outcomes.shutdownNow();
+  }
+
+  /**
+   * Returns the client's secret, which can be empty, if the source of this name is a namespace.
+   * Otherwise, or if the client does not read through this guard, it returns null.
+   */
+  static String credentialOf(PropertySources running, String sourceName) {
+    boolean isNamespace =
+        running.stream()
+            .flatMap(
+                source -> Stream.concat(Stream.of(source), Sources.namespacesIn(source).stream()))
+            .anyMatch(source ->
+                source.getName().equals(sourceName)
+                    && Sources.unwrap(source) instanceof ConfigPropertySource);
+    if (!isNamespace || !ApolloCustomizer.isInUse()) {
+      return null;
+    }
+    String appId =
+        sourceName.contains("+")
+            ? sourceName.substring(0, sourceName.indexOf('+'))
+            : ApolloInjector.getInstance(ConfigUtil.class).getAppId();
+    return Objects.toString(ApolloNamespace.secretOf(appId), "");
   }
 
   /** Reads a namespace with {@code http}, and throws only what that throws. */
@@ -168,6 +190,8 @@ final class ApolloGuard {
       pass(namespace, release.getReleaseKey(), null);
       return true;
     }
+    // The check asks about the namespace, of which the client may only have had its cache so far.
+    reports.receivedFirst(namespace.config, release.getReleaseKey());
     outcomes.execute(() -> reports.received(version));
     String refusal;
     try {
@@ -250,24 +274,8 @@ final class ApolloGuard {
             .isAutoUpdateInjectedSpringPropertiesEnabled();
   }
 
-  /** Returns the running sources, with a copy of each namespace in place of the client's views. */
   private MutablePropertySources snapshot() {
-    MutablePropertySources sources = new MutablePropertySources();
-    for (PropertySource<?> source : guard.runningSources()) {
-      List<PropertySource<?>> namespaces = namespacesIn(source);
-      if (namespaces.isEmpty()) {
-        sources.addLast(source);
-      }
-      for (PropertySource<?> namespace : namespaces) {
-        // The same namespace can be there twice, and the first one wins.
-        if (!sources.contains(namespace.getName())) {
-          sources.addLast(
-              new MapPropertySource(
-                  namespace.getName(), new LinkedHashMap<>(Sources.content(namespace))));
-        }
-      }
-    }
-    return sources;
+    return Sources.withCopiedNamespaces(guard.runningSources());
   }
 
   private void replace(
@@ -280,20 +288,12 @@ final class ApolloGuard {
   private List<String> sourcesOf(RemoteConfig config) {
     List<String> names = new ArrayList<>();
     for (PropertySource<?> source : guard.runningSources()) {
-      namespacesIn(source).stream()
+      Sources.namespacesIn(source).stream()
           .map(PropertySource::getName)
           .filter(config::owns)
           .forEach(names::add);
     }
     return names;
-  }
-
-  private static List<PropertySource<?>> namespacesIn(PropertySource<?> source) {
-    PropertySource<?> plain =
-        source.getName().startsWith(SOURCE_PREFIX) ? Sources.unwrap(source) : null;
-    return plain instanceof CompositePropertySource
-        ? new ArrayList<>(((CompositePropertySource) plain).getPropertySources())
-        : Collections.emptyList();
   }
 
   private static Map<RemoteConfig, String> one(RemoteConfig config, String version) {

@@ -95,15 +95,19 @@ final class ApolloNamespace implements Reporter.Server {
 
   @Override
   public Map<String, String> headers(String url) {
-    ConfigUtil settings = ApolloInjector.getInstance(ConfigUtil.class);
-    String secret;
-    try {
-      secret = settings.getAccessKeySecret(appId);
-    } catch (NoSuchMethodError beforeVersion24) {
-      secret = settings.getAccessKeySecret();
-    }
+    String secret = secretOf(appId);
     return StringUtils.hasText(secret)
         ? Signature.buildHttpHeaders(url, appId, secret)
         : Collections.emptyMap();
+  }
+
+  /** Returns null if the client has no access key for the application. */
+  static String secretOf(String appId) {
+    ConfigUtil settings = ApolloInjector.getInstance(ConfigUtil.class);
+    try {
+      return settings.getAccessKeySecret(appId);
+    } catch (NoSuchMethodError beforeVersion24) {
+      return settings.getAccessKeySecret();
+    }
   }
 }

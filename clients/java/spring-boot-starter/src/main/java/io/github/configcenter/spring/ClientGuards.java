@@ -11,7 +11,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
 
-/** Finds the clients of other products in a starting application, and guards them. Never throws. */
+/**
+ * Finds the clients of other products in a starting application, and guards them. Only the check of
+ * passwords throws.
+ */
 final class ClientGuards {
   private static final String UNGUARDED = "Changes are not checked";
 
@@ -25,6 +28,7 @@ final class ClientGuards {
   private final List<RefreshingClient> refreshing = new ArrayList<>();
   private Reports reports;
   private Guard guard;
+  private ClientPasswords passwords;
   private RefreshGuard refreshGuard;
   private ApolloGuard apollo;
 
@@ -46,7 +50,12 @@ final class ClientGuards {
   /** Must be called before the context is refreshed, and only if a client was found. */
   void install(Guard guard) {
     this.guard = guard;
-    guard.protect(new ClientPasswords(guard.context.getEnvironment(), reports));
+    ConfigurableEnvironment environment = guard.context.getEnvironment();
+    String copies = ConfigCenterResource.text(Binder.get(environment), "copies");
+    passwords =
+        new ClientPasswords(
+            environment, new PasswordVerdicts(reports, copies, this::cacheCredentialOf));
+    guard.protect(passwords);
     if (!refreshing.isEmpty()) {
       refreshGuard = Guard.attempt(UNGUARDED, () -> new RefreshGuard(guard, refreshing, reports));
     }
@@ -65,6 +74,8 @@ final class ClientGuards {
     if (apollo != null) {
       Guard.attempt(UNGUARDED, () -> apollo.started(guard));
     }
+    // Until now, the clients' changes have passed unchecked.
+    passwords.checkStart();
     Guard.attempt("The start is not reported", () -> reports.started(guard));
   }
 
@@ -75,6 +86,13 @@ final class ClientGuards {
       }
       Guard.attempt("The end is not reported", () -> ending.accept(reports));
     }
+  }
+
+  /** Only the clients of Apollo and Nacos have a cache. */
+  private String cacheCredentialOf(String sourceName) {
+    String ofApollo =
+        apollo == null ? null : ApolloGuard.credentialOf(guard.runningSources(), sourceName);
+    return ofApollo != null ? ofApollo : nacos.credentialOf(sourceName);
   }
 
   private boolean find(ConfigurableEnvironment environment, ConfigurableListableBeanFactory beans) {

@@ -2,11 +2,12 @@ package io.github.configcenter.spring;
 
 import io.github.configcenter.RefusedException;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.springframework.beans.factory.BeanInitializationException;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.PropertySources;
@@ -16,55 +17,95 @@ import org.springframework.core.env.PropertySources;
  *
  * <p>An expression in it is escaped where Spring would evaluate it. A placeholder could only be
  * escaped in the property source, which belongs to the client and also serves code that resolves
- * nothing. So a password whose placeholder Spring would replace is refused.
+ * nothing. So a password whose placeholder Spring would replace is refused. So is any value that
+ * Spring would change, as long as no server has said whether it has a password.
  */
 final class ClientPasswords implements BeanFactoryPostProcessor {
+  /** Ends a start. It is no refusal of the config, because the config may be good. */
+  private static final class NoVerdictException extends BeanInitializationException {
+    private static final long serialVersionUID = 1;
+
+    NoVerdictException(String key) {
+      super(
+          "Cannot start, because "
+              + withoutVerdict(key)
+              + ". Start while a node responds. To start without one later, keep the directory"
+              + " config-center.copies as long as the client's cache, and use no password with ${"
+              + " or #{. With config-center.guard.enabled=false, the start is not checked.");
+    }
+  }
+
   private final ConfigurableEnvironment environment;
-  private final Reports reports;
+  private final PasswordVerdicts verdicts;
 
-  /** Has the passwords that the servers have named. Earlier ones can come back with a rollback. */
-  private final Set<String> known = new CopyOnWriteArraySet<>();
-
-  ClientPasswords(ConfigurableEnvironment environment, Reports reports) {
+  ClientPasswords(ConfigurableEnvironment environment, PasswordVerdicts verdicts) {
     this.environment = environment;
-    this.reports = reports;
+    this.verdicts = verdicts;
   }
 
   /** As an unordered processor, it runs after the one with which Apollo adds its sources. */
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
-    String refusal =
-        check(
-            environment.getPropertySources(),
-            name -> name.startsWith(ApolloGuard.SOURCE_PREFIX) || reports.isOwned(name));
+    checkStart();
+    PasswordInjection.beforeEvaluation(factory, this::asTemplate);
+  }
+
+  /** Throws if the application must not start with the values that it has now. */
+  void checkStart() {
+    PropertySources sources = Sources.withCopiedNamespaces(environment.getPropertySources());
+    ask(sources, source -> !verdicts.findUnknown(source).isEmpty());
+    String refusal = checkPasswords(sources);
     if (refusal != null) {
       throw Failures.ofStart(new RefusedException(refusal));
     }
-    PasswordInjection.beforeEvaluation(factory, this::asTemplate);
+    String key = findUnknownKey(sources);
+    if (key != null) {
+      throw new NoVerdictException(key);
+    }
   }
 
   /** Returns a refusal, or null. */
   String check(SourceChange change) {
-    return check(change.to, change.newContents::containsKey);
+    PropertySources sources = Sources.withCopiedNamespaces(change.to);
+    ask(sources, source -> change.newContents.containsKey(source.getName()));
+    String refusal = checkPasswords(sources);
+    String key = refusal == null ? findUnknownKey(sources) : null;
+    return key == null ? refusal : withoutVerdict(key) + ". Try again when a node responds";
   }
 
-  /** Asks the servers only if a source that {@code isNew} has a placeholder or an expression. */
-  private String check(PropertySources sources, Predicate<String> isNew) {
-    if (sources.stream()
-        .filter(source -> isNew.test(source.getName()))
-        .flatMap(source -> Sources.content(source).values().stream())
-        .anyMatch(value -> value.contains("${") || value.contains("#{"))) {
-      known.addAll(reports.findPasswords());
-    }
-    for (String password : known) {
+  private void ask(PropertySources sources, Predicate<PropertySource<?>> isNew) {
+    verdicts.ask(sources.stream().filter(isNew).collect(Collectors.toList()));
+  }
+
+  private String checkPasswords(PropertySources sources) {
+    for (String password : verdicts.passwords()) {
       String key = findKey(sources, password);
-      if (key != null && isChanged(password, Sources.environment(environment, sources))) {
+      if (key != null && isChanged(password, sources)) {
         return "Spring would replace a placeholder in the password of "
             + key
             + ", so it needs another password, or spring.config.import=config-center:";
       }
     }
     return null;
+  }
+
+  /** Returns null if each value that takes effect has a verdict, or stays as it is. */
+  private String findUnknownKey(PropertySources sources) {
+    for (PropertySource<?> source : sources) {
+      for (Map.Entry<String, String> entry : verdicts.findUnknown(source).entrySet()) {
+        if (firstWith(sources, entry.getKey()) == source
+            && (entry.getValue().contains("#{") || isChanged(entry.getValue(), sources))) {
+          return entry.getKey();
+        }
+      }
+    }
+    return null;
+  }
+
+  private static String withoutVerdict(String key) {
+    return "Spring would change the value of "
+        + key
+        + ", and no node has said whether it has a password";
   }
 
   /** Returns null if no value that takes effect has the password. */
@@ -86,16 +127,19 @@ final class ClientPasswords implements BeanFactoryPostProcessor {
         .orElse(null);
   }
 
-  private static boolean isChanged(String password, ConfigurableEnvironment environment) {
+  private boolean isChanged(String text, PropertySources sources) {
+    ConfigurableEnvironment resolver = Sources.environment(environment, sources);
+    // With it, a placeholder also finds the other spellings of its key.
+    ConfigurationPropertySources.attach(resolver);
     try {
-      return !environment.resolvePlaceholders(password).equals(password);
+      return !resolver.resolvePlaceholders(text).equals(text);
     } catch (IllegalArgumentException circular) {
       return true;
     }
   }
 
   private String asTemplate(String text) {
-    for (String password : known) {
+    for (String password : verdicts.passwords()) {
       if (password.contains("#{") && text.contains(password)) {
         // The escape is itself an expression, and would be wrong inside of another one.
         if (text.replace(password, "").contains("#{")) {

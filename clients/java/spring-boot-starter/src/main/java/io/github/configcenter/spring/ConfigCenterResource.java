@@ -60,7 +60,8 @@ public final class ConfigCenterResource extends ConfigDataResource {
     return PREFIX + application;
   }
 
-  private static String text(Binder binder, String name) {
+  /** Returns a property below {@code config-center}, or an empty text. */
+  static String text(Binder binder, String name) {
     return binder.bind("config-center." + name, String.class).orElse("");
   }
 

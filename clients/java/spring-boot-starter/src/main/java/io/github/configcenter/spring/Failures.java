@@ -22,6 +22,7 @@ final class Failures {
           "PortInUseException",
           "SocketException",
           "SocketTimeoutException",
+          "NoVerdictException",
           "InterruptedException",
           "VirtualMachineError",
           "NoClassDefFoundError",

@@ -1,10 +1,10 @@
 package io.github.configcenter.spring;
 
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.core.env.PropertySources;
 
 /**
@@ -15,7 +15,7 @@ final class NacosClient implements RefreshingClient {
   private static final ThreadLocal<Map<RemoteConfig, String>> READS = new ThreadLocal<>();
   private static final ThreadLocal<Map<RemoteConfig, String>> NOTIFICATION = new ThreadLocal<>();
 
-  private final Set<RemoteConfig> followed = new HashSet<>();
+  private final Set<RemoteConfig> followed = ConcurrentHashMap.newKeySet();
   private Map<RemoteConfig, String> atStart;
 
   static void onRead(RemoteConfig config, String md5) {
@@ -32,6 +32,15 @@ final class NacosClient implements RefreshingClient {
   boolean endStart() {
     atStart = takeReads();
     return !atStart.isEmpty();
+  }
+
+  /** Returns the client's password, which can be empty, or null if the source is not its own. */
+  String credentialOf(String sourceName) {
+    return followed.stream()
+        .filter(config -> config.owns(sourceName))
+        .map(config -> config.server.headers(config.address).getOrDefault("password", ""))
+        .findFirst()
+        .orElse(null);
   }
 
   @Override

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.springframework.util.DigestUtils;
@@ -68,7 +69,7 @@ public final class NacosFilter extends AbstractConfigFilter {
                 source.equals(imported)
                     || source.startsWith(imported + " (document")
                     || source.equals(Sources.BOOTSTRAP_PREFIX + dataId + "," + group));
-    String md5 = content == null ? "" : DigestUtils.md5DigestAsHex(content.getBytes(UTF_8));
+    String md5 = md5(content);
     // Only the result of a read has a tenant.
     if (response.getParameter("tenant") != null) {
       NacosClient.onRead(config, md5);
@@ -77,7 +78,11 @@ public final class NacosFilter extends AbstractConfigFilter {
     }
   }
 
-  private static final class Server implements Reporter.Server {
+  private static String md5(String content) {
+    return content == null ? "" : DigestUtils.md5DigestAsHex(content.getBytes(UTF_8));
+  }
+
+  private static final class Server implements Reporter.Server, CachedReads {
     private final Properties settings;
     private final Supplier<Map<String, String>> headers = SingletonSupplier.of(this::findHeaders);
 
@@ -106,6 +111,20 @@ public final class NacosFilter extends AbstractConfigFilter {
     @Override
     public Map<String, String> headers(String url) {
       return headers.get();
+    }
+
+    @Override
+    public Predicate<String> findServedValues(String url, RemoteConfig config, String version) {
+      String read =
+          url.replace("/cs/reports?", "/cs/configs?")
+              + "&dataId="
+              + Http.encode(config.name)
+              + "&group="
+              + Http.encode(config.group);
+      String content = new Http(read, headers(url)).body;
+      boolean isSame = md5(content).equals(version);
+      // A publish since the client's read leaves most values as they were.
+      return value -> content != null && (isSame || content.contains(value));
     }
 
     private Map<String, String> findHeaders() {

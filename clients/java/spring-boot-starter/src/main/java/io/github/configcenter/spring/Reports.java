@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.springframework.util.StringUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -64,6 +65,13 @@ final class Reports {
     send();
   }
 
+  /** Like {@link #received}, but only if no content of the config has been received before. */
+  synchronized void receivedFirst(RemoteConfig config, String version) {
+    if (!StringUtils.hasLength(stateOf(config).received)) {
+      received(Collections.singletonMap(config, version));
+    }
+  }
+
   synchronized void applied(Map<RemoteConfig, String> versions) {
     settle(versions, config -> null);
   }
@@ -86,29 +94,17 @@ final class Reports {
         ::get;
   }
 
-  /** Asks the servers for the passwords that have a placeholder or an expression. */
-  List<String> findPasswords() {
-    return queriesOfAll().stream()
-        .flatMap(query -> query.findPasswords().stream())
-        .collect(Collectors.toList());
-  }
-
-  /** Tells whether the property source of this name comes from a config that a client has read. */
-  synchronized boolean isOwned(String sourceName) {
-    return byAddress.values().stream()
-        .flatMap(report -> report.states.keySet().stream())
-        .anyMatch(config -> config.owns(sourceName));
-  }
-
-  private synchronized List<ServerQuery> queriesOfAll() {
-    Map<String, ServerQuery> queries = new HashMap<>();
+  /** Returns the received version of each config that the property source of this name is from. */
+  synchronized Map<RemoteConfig, String> versionsOf(String sourceName) {
+    Map<RemoteConfig, String> versions = new HashMap<>();
     for (Report report : byAddress.values()) {
-      report.states.forEach((config, state) ->
-          queries
-              .computeIfAbsent(config.address, address -> new ServerQuery(config.server))
-              .add(config, state.received == null ? "" : state.received, null));
+      report.states.forEach((config, state) -> {
+        if (config.owns(sourceName) && state.received != null) {
+          versions.put(config, state.received);
+        }
+      });
     }
-    return new ArrayList<>(queries.values());
+    return versions;
   }
 
   private synchronized List<ServerQuery> queries(Map<RemoteConfig, String> versions) {

@@ -28,6 +28,7 @@ final class ServerQuery {
 
   private final Reporter.Server server;
   private final StringJoiner body = new StringJoiner(",", "{\"query\":true,\"configs\":[", "]}");
+  private String lastUrl;
 
   ServerQuery(Reporter.Server server) {
     this.server = server;
@@ -51,17 +52,25 @@ final class ServerQuery {
     return response == null || YES.matcher(response).find();
   }
 
-  /** Returns the decrypted values of the configs that have a placeholder or an expression. */
+  /**
+   * Returns the decrypted values of the configs that have a placeholder or an expression, or null
+   * if the server does not know the question. Throws UncheckedIOException if all of its nodes fail.
+   */
   List<String> findPasswords() {
+    Matcher list = PASSWORDS.matcher(ask());
+    if (!list.find()) {
+      return null;
+    }
     List<String> passwords = new ArrayList<>();
-    String response = Guard.attempt("Passwords are not checked", () -> ask());
-    Matcher list = PASSWORDS.matcher(response == null ? "" : response);
-    if (list.find()) {
-      for (String encoded : StringUtils.tokenizeToStringArray(list.group(1), "\", ")) {
-        passwords.add(new String(Base64.getUrlDecoder().decode(encoded), UTF_8));
-      }
+    for (String encoded : StringUtils.tokenizeToStringArray(list.group(1), "\", ")) {
+      passwords.add(new String(Base64.getUrlDecoder().decode(encoded), UTF_8));
     }
     return passwords;
+  }
+
+  /** Returns the URL that was asked last, which after a response is that of its node. */
+  String lastUrl() {
+    return lastUrl;
   }
 
   /**
@@ -72,6 +81,7 @@ final class ServerQuery {
     IOException failure = null;
     for (String url : server.urls()) {
       try {
+        lastUrl = url;
         return ask(url);
       } catch (IOException e) {
         failure = e;
@@ -92,7 +102,7 @@ final class ServerQuery {
         output.write(body.toString().getBytes(UTF_8));
       }
       int status = connection.getResponseCode();
-      if (status != HttpURLConnection.HTTP_OK && !isFailure(status)) {
+      if (status != HttpURLConnection.HTTP_OK && !isFailure(status, connection)) {
         return "";
       }
       // This throws if the status is that of a failure.
@@ -104,7 +114,12 @@ final class ServerQuery {
     }
   }
 
-  private static boolean isFailure(int status) {
+  private static boolean isFailure(int status, HttpURLConnection response) {
+    if (status == HttpURLConnection.HTTP_UNAUTHORIZED
+        || status == HttpURLConnection.HTTP_FORBIDDEN) {
+      // Other products say this for a path that they do not know. Our nodes send the header.
+      return response.getHeaderField("X-Request-Id") != null;
+    }
     return status == TOO_MANY_REQUESTS
         || status >= HttpURLConnection.HTTP_INTERNAL_ERROR
             && status != HttpURLConnection.HTTP_NOT_IMPLEMENTED;

@@ -1,13 +1,20 @@
 package io.github.configcenter.spring;
 
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.core.env.CompositePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.PropertySources;
 import org.springframework.util.ReflectionUtils;
 
 /** Reads property sources without changing them. */
@@ -17,6 +24,9 @@ final class Sources {
 
   /** The source in which Spring Cloud Config's client keeps the version. It is no config. */
   static final String CONFIG_VERSION = "configClient";
+
+  /** Starts the name of each source that holds Apollo's namespaces. */
+  private static final String APOLLO_PREFIX = "Apollo";
 
   private static final int MAX_WRAPPERS = 8;
 
@@ -55,6 +65,33 @@ final class Sources {
       source = (PropertySource<?>) Reflection.call(source, "getDelegate");
     }
     return source;
+  }
+
+  /** Returns the namespaces in one of Apollo's sources, and nothing for any other source. */
+  static List<PropertySource<?>> namespacesIn(PropertySource<?> source) {
+    PropertySource<?> plain = source.getName().startsWith(APOLLO_PREFIX) ? unwrap(source) : null;
+    return plain instanceof CompositePropertySource
+        ? new ArrayList<>(((CompositePropertySource) plain).getPropertySources())
+        : Collections.emptyList();
+  }
+
+  /** Returns the sources, with a copy of each namespace in place of Apollo's views. */
+  static MutablePropertySources withCopiedNamespaces(PropertySources running) {
+    MutablePropertySources sources = new MutablePropertySources();
+    for (PropertySource<?> source : running) {
+      List<PropertySource<?>> namespaces = namespacesIn(source);
+      if (namespaces.isEmpty()) {
+        sources.addLast(source);
+      }
+      for (PropertySource<?> namespace : namespaces) {
+        // The same namespace can be there twice, and the first one wins.
+        if (!sources.contains(namespace.getName())) {
+          sources.addLast(
+              new MapPropertySource(namespace.getName(), new LinkedHashMap<>(content(namespace))));
+        }
+      }
+    }
+    return sources;
   }
 
   /** Returns a new map of the values, not decrypted. It is empty for null. */

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.springframework.util.StreamUtils;
 
 /** Serves one snapshot at a time, and keeps the reports. */
@@ -37,6 +38,12 @@ final class FakeServer implements AutoCloseable {
   /** The password with a placeholder or an expression that each response to a query names. */
   volatile String password = "";
 
+  /** Gives the content of a dataId, or null. The client's content can be another one. */
+  volatile UnaryOperator<String> nacosContents = FakeNacos.CONTENTS::get;
+
+  /** Whether the response to a query has the header of our nodes. */
+  volatile boolean sendsRequestId;
+
   private String decryptedOfValues;
   private String values;
   private int revision;
@@ -51,6 +58,7 @@ final class FakeServer implements AutoCloseable {
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     server.createContext("/v1/merged/prod/shop/default", this::answer);
     server.createContext("/nacos/", this::takeReport);
+    server.createContext("/nacos/v1/cs/configs", this::serveToNacos);
     server.setExecutor(threads);
     server.start();
   }
@@ -97,6 +105,12 @@ final class FakeServer implements AutoCloseable {
     respond(exchange, isDown ? 503 : 200, snapshot(bodyOf(exchange)));
   }
 
+  private void serveToNacos(HttpExchange exchange) throws IOException {
+    String dataId = exchange.getRequestURI().getQuery().replaceFirst(".*dataId=(\\w+).*", "$1");
+    String content = nacosContents.apply(dataId);
+    send(exchange, content == null ? 404 : 200, content == null ? "Not Found" : content);
+  }
+
   private void takeReport(HttpExchange exchange) throws IOException {
     String password = exchange.getRequestHeaders().getFirst("password");
     String body = bodyOf(exchange);
@@ -105,6 +119,9 @@ final class FakeServer implements AutoCloseable {
       byte[] named = this.password.getBytes(StandardCharsets.UTF_8);
       String list =
           named.length == 0 ? "" : "'" + Base64.getUrlEncoder().encodeToString(named) + "'";
+      if (sendsRequestId) {
+        exchange.getResponseHeaders().add("X-Request-Id", "1");
+      }
       respond(exchange, queryStatus, "{'rollback':" + isRollback + ",'passwords':[" + list + "]}");
       return;
     }
@@ -117,7 +134,11 @@ final class FakeServer implements AutoCloseable {
   }
 
   private static void respond(HttpExchange exchange, int status, String text) throws IOException {
-    byte[] body = text.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+    send(exchange, status, text.replace('\'', '"'));
+  }
+
+  private static void send(HttpExchange exchange, int status, String text) throws IOException {
+    byte[] body = text.getBytes(StandardCharsets.UTF_8);
     exchange.sendResponseHeaders(status, body.length);
     exchange.getResponseBody().write(body);
     exchange.close();

@@ -8,6 +8,8 @@ import io.github.configcenter.spring.ImportTest.Application;
 import io.github.configcenter.spring.ImportTest.Pricing;
 import io.github.configcenter.spring.ImportTest.Shop;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.function.Function;
@@ -15,6 +17,7 @@ import org.apache.commons.logging.LogFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +27,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.util.Assert;
 import org.springframework.util.DigestUtils;
 
@@ -34,7 +38,12 @@ class RefreshGuardTest {
   private static final String FIRST = "shop: {banner: hello, limits: {gold: 9}}";
   private static final String EARLIER = "[hello, 3, eu, [], {gold=9}, 4]";
   private static final String BAD = "{discount: 10%, logging.level.held: debug}";
+  private static final String ORDINARY = "discount: '${y:15}'";
+  private static final String PASSWORD = "k9${x:y}T2";
+  private static final String WITH_PASSWORD = "shop.banner: '" + PASSWORD + "'";
+  private static final String NO_VERDICT = ", and no node has said whether it has a password";
 
+  @TempDir Path copies;
   private FakeServer server;
   private ConfigurableApplicationContext context;
 
@@ -210,6 +219,130 @@ class RefreshGuardTest {
     assertThatThrownBy(() -> inject.apply("#{'${shop.banner}'}")).hasMessageContaining("SpEL");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {IMPORT, BOOTSTRAP})
+  void startsWithoutANodeWithThePlaceholdersThatANodeHasCalledOrdinary(String options) {
+    FakeNacos.CONTENTS.put("a", "shop.banner: '${y:sale}'");
+    start(options);
+    publish("b", "discount: '#{7+8}'");
+    context.close();
+    server.close();
+
+    start(options);
+    assertThat(context.getBean(Pricing.class).discount()).isEqualTo(15);
+    assertThat(context.getBean(Shop.class).toString()).startsWith("[sale,");
+    context.close();
+
+    FakeNacos.CONTENTS.put("a", "shop.banner: 'k9${y:sale}'");
+    assertThatThrownBy(() -> start(options)).hasMessageContaining("shop.banner" + NO_VERDICT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"k9${x:y}T2, 503", "k9#{1+1}T2, 429", "k9${x:y}T2, 401", "k9${x:y}T2, 403"})
+  void aValueWithoutAVerdictEndsTheStartButIsNoRefusal(String value, int status) {
+    server.queryStatus = status;
+    server.sendsRequestId = true;
+    FakeNacos.CONTENTS.put("a", "shop.banner: '" + value + "'");
+    assertThatThrownBy(() -> start(IMPORT))
+        .hasMessageContaining("shop.banner" + NO_VERDICT)
+        .hasMessageNotContaining("k9");
+    assertThat(server.reports()).noneMatch(report -> report.contains("refusal"));
+  }
+
+  @Test
+  void needsNoVerdictForAValueThatStaysAsItIsOrIsNotUsed() {
+    server.queryStatus = 503;
+    FakeNacos.CONTENTS.put("a", "{shop.banner: 'k9${x}T2', discount: '${y:15}'}");
+    start(IMPORT + " --discount=${z:5}");
+    assertThat(context.getBean(Shop.class).toString()).contains("k9${x}T2");
+    assertThat(publish("b", "x: y")).isEmpty();
+  }
+
+  @Test
+  void holdsOnlyAValueWithoutAVerdictBackWhileTheQuestionFails() throws Exception {
+    FakeNacos.CONTENTS.put("a", ORDINARY);
+    start(IMPORT);
+    server.queryStatus = 503;
+    assertThat(publish("a", ORDINARY + "\nshop.retries: 5")).containsExactly("shop.retries");
+    assertThat(publish("a", "discount: '${y:20}'")).isEmpty();
+    awaitReport("discount" + NO_VERDICT);
+
+    server.queryStatus = 200;
+    assertThat(refresh()).contains("discount");
+  }
+
+  /** No node responds, a proxy does, or a node does that has gone back to the earlier release. */
+  @ParameterizedTest
+  @ValueSource(ints = {503, 404, 200})
+  void doesNotStartFromACacheWithARefusedPassword(int status) {
+    start(IMPORT);
+    server.password = PASSWORD;
+    assertThat(publish("a", WITH_PASSWORD)).isEmpty();
+    context.close();
+
+    server.password = "";
+    server.nacosContents = dataId -> FIRST;
+    server.queryStatus = status;
+    assertThatThrownBy(() -> start(IMPORT)).hasMessageContaining("shop.banner" + NO_VERDICT);
+  }
+
+  @Test
+  void aPublishDuringTheStartLeavesTheVerdictForAValueThatItKeeps() {
+    FakeNacos.CONTENTS.put("a", ORDINARY);
+    server.nacosContents = dataId -> ORDINARY + "\nshop.retries: 5";
+    start(IMPORT);
+    assertThat(context.getBean(Pricing.class).discount()).isEqualTo(15);
+  }
+
+  @Test
+  void checksAChangeThatArrivesDuringTheStart() {
+    server.password = PASSWORD;
+    SpringApplication application = new SpringApplication(Application.class);
+    application.addListeners(event -> {
+      if (event instanceof ContextRefreshedEvent) {
+        context = (ConfigurableApplicationContext) event.getSource();
+        publish("a", WITH_PASSWORD);
+      }
+    });
+    assertThatThrownBy(() -> application.run(IMPORT, "--config-center.copies=none"))
+        .hasMessageContaining("password of shop.banner");
+  }
+
+  @Test
+  void forgetsThatAValueWasOrdinaryOnceItIsEncrypted() {
+    FakeNacos.CONTENTS.put("a", WITH_PASSWORD);
+    start(IMPORT);
+    context.close();
+    server.password = PASSWORD;
+    assertThatThrownBy(() -> start(IMPORT)).hasMessageContaining("password of shop.banner");
+    server.queryStatus = 503;
+    assertThatThrownBy(() -> start(IMPORT)).hasMessageContaining(NO_VERDICT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {400, 403, 404, 501})
+  void allValuesOfAServerThatDoesNotKnowTheQuestionAreOrdinary(int status) {
+    server.queryStatus = status;
+    server.nacosContents = dataId -> null;
+    FakeNacos.CONTENTS.put("a", ORDINARY);
+    start(IMPORT);
+    context.close();
+    server.close();
+    start(IMPORT);
+    assertThat(context.getBean(Pricing.class).discount()).isEqualTo(15);
+  }
+
+  @Test
+  void needsANodeForEachStartIfNothingCanBeWritten() throws IOException {
+    copies = Files.createFile(copies.resolve("no-directory"));
+    FakeNacos.CONTENTS.put("a", ORDINARY);
+    start(IMPORT);
+    server.queryStatus = 503;
+    assertThat(publish("a", ORDINARY + "\nshop.retries: 5")).containsExactly("shop.retries");
+    context.close();
+    assertThatThrownBy(() -> start(IMPORT)).hasMessageContaining("config-center.copies");
+  }
+
   @Test
   void refusesWhatCannotBeParsedButLetsTheClientRetryOtherFailures() throws Exception {
     start(IMPORT);
@@ -257,7 +390,10 @@ class RefreshGuardTest {
   }
 
   private void start(String options) {
-    String all = options + " --management.endpoints.web.exposure.include=health";
+    String all =
+        options
+            + " --management.endpoints.web.exposure.include=health --config-center.copies="
+            + copies;
     context = SpringApplication.run(Application.class, all.split(" "));
   }
 
