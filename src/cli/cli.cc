@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdio>
 #include <functional>
+#include <span>
 #include <sstream>
 
 #include <CLI/CLI.hpp>
@@ -38,9 +39,29 @@ const CommandSpec* find_command(const ProgramSpec& program, std::string_view arg
   return nullptr;
 }
 
-// Adds only the command that `first_arg` names, or else all: to build all takes longer than most commands run.
-void add_commands(CLI::App& root, Session& session, const ProgramSpec& program, std::string_view first_arg) {
-  if (const CommandSpec* match = find_command(program, first_arg)) return match->register_command(root, session);
+// Returns the word in the place of the command: after `help` or `__complete`, and after the options of `root` with
+// their values. Returns "" if there is none, or if only the parser can tell.
+std::string_view find_command_word(const CLI::App& root, std::span<const std::string> args) {
+  if (args.size() > 1 && args.front() == "__complete") {
+    args = args.subspan(1, args.size() - 2);  // The last word is not complete.
+  } else if (!args.empty() && args.front() == "help") {
+    args = args.subspan(1);
+  }
+  for (std::size_t i = 0; i < args.size(); ++i) {
+    const std::string& word = args[i];
+    if (!word.starts_with('-')) return word;
+    const std::string name = word.substr(0, word.starts_with("--") ? word.find('=') : 2);
+    const CLI::Option* const option = root.get_option_no_throw(name);
+    if (option == nullptr || option->get_items_expected_max() != 1) break;
+    if (name == word) ++i;
+  }
+  return "";
+}
+
+// Adds only the command that the arguments name, or else all: to build all takes longer than most commands run.
+void add_commands(CLI::App& root, Session& session, const ProgramSpec& program, std::span<const std::string> args) {
+  if (const CommandSpec* match = find_command(program, resolve_top_level_alias(find_command_word(root, args))))
+    return match->register_command(root, session);
   for (const CommandGroup& group : program.groups)
     for (const CommandSpec& command : group.commands)
       command.register_command(root, session);
@@ -198,7 +219,8 @@ int run_cli(int argc, char** argv, const ProgramSpec& program) {
   root.set_help_flag("-h,--help", "Print this help");
   root.formatter(make_help_formatter(&program));
   add_global_options(root, session);
-  add_commands(root, session, program, argc > 1 ? argv[1] : "");
+  std::vector<std::string> args(argv + 1, argv + argc);
+  add_commands(root, session, program, args);
   add_verb_aliases(root);
   accept_short_addresses(root);
   forbid_empty_option_values(root);
@@ -209,7 +231,6 @@ int run_cli(int argc, char** argv, const ProgramSpec& program) {
     return 2;
   }
   // Supports the usual form: config-center help publish.
-  std::vector<std::string> args(argv + 1, argv + argc);
   if (args == std::vector<std::string>{"help", "options"}) return print_text(format_options_help(root));
   if (args.front() == "help") {
     args.erase(args.begin());

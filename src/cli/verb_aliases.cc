@@ -53,4 +53,10 @@ void add_verb_aliases(CLI::App& root) {
   add_aliases(root, kTopLevelAliases);
 }
 
+std::string_view resolve_top_level_alias(std::string_view word) {
+  for (const VerbAliases& verb : kTopLevelAliases)
+    if (std::ranges::count(split(verb.aliases, ' '), word) != 0) return verb.canonical;
+  return word;
+}
+
 }  // namespace cc::cli

@@ -76,6 +76,19 @@ def test_help_is_also_a_command(command):
     assert command("help").stdout == command("--help").stdout
 
 
+@pytest.mark.parametrize(
+    "options", [["-o", "json"], ["-ojson"], ["--output=json"], ["--idempotency-key", "get", "-o", "json"]]
+)
+def test_global_options_can_precede_the_command(cli, options):
+    assert json.loads(cli(*options, "env", "list").stdout) == cli.json("env", "list")
+    assert json.loads(cli(*options, "ls", "staging").stdout) == cli.json("list", "staging")
+    assert "--limit" in cli("__complete", *options, "list", "--li").stdout
+
+
+def test_a_complete_command_is_completed_like_a_part_of_one(command):
+    assert [line.split()[0] for line in command("__complete", "app").stdout.splitlines()] == ["apply", "app"]
+
+
 def test_errors_have_status_1_and_explain_what_to_do(cli, command, address, tmp_path):
     assert address in cli("get", address, expect=1).stderr
     stranger = Command(tmp_path / "stranger", command.node)

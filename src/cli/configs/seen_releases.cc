@@ -143,8 +143,8 @@ void SeenReleases::forget(std::string_view address) {
 }
 
 Path SeenReleases::file(std::string_view server, std::string_view address) const {
-  constexpr std::size_t kNameLength = 32;
-  return directory_ / sha256_hex(fmt::format("{}\n{}\n{}", server, user_, address)).substr(0, kNameLength);
+  // A digest would make each `get` start OpenSSL, which takes longer than its request.
+  return directory_ / fmt::format("{:016x}", hash64(fmt::format("{}\n{}\n{}", server, user_, address)));
 }
 
 void SeenReleases::make_room() {
