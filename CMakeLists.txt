@@ -111,9 +111,18 @@ if(CC_CONSOLE)
   cc_add_documentation(cc_main)
 endif()
 
+if(CC_HARDENED)
+  include(FastStart)
+endif()
+
 # cc_program(<target> <directory> [<source>...]): links a program config-center in <directory>.
 function(cc_program target directory)
   add_executable(${target} ${ARGN} ${CC_SANITIZER_OBJECT})
+  if(CC_FAST_START_LIBRARIES)
+    target_link_libraries(${target} PRIVATE ${CC_FAST_START_LIBRARIES})
+    target_link_options(${target} PRIVATE -Wl,--as-needed)
+    add_dependencies(${target} cc_deferred_libraries)
+  endif()
   target_link_libraries(${target} PRIVATE cc_main cc_warnings)
   list(TRANSFORM CC_LIBRARY_DIRS REPLACE ".*/" "" OUTPUT_VARIABLE libraries)
   cc_link_optimized_first(${target} ${libraries})

@@ -33,6 +33,10 @@ DEPENDENCY_HEADERS = {
         "SQLiteCpp/Database.h",
         "google/protobuf/any.h",
         "unicode/uchar.h",
+        "absl/time/time.h",
+        "pqxx/pqxx",
+        "pugixml.hpp",
+        "yaml-cpp/yaml.h",
     ],
     "config-center-agent": [*COMMON_HEADERS, "yaml.h", "sodium.h", "openssl/ssl.h", "zlib.h", "zstd.h"],
 }

@@ -3,7 +3,9 @@
 
 #include <cstdlib>
 #include <string>
+#include <string_view>
 
+#include "base/system/deferred_libraries.h"
 #include "base/system/portable.h"
 #include "cli/cli.h"
 #include "net/http/transport/static_build.h"
@@ -31,5 +33,7 @@ void prepare_portable_program(const cc::Path& directory) {
 
 int main(int argc, char** argv) {
   if (const auto directory = cc::bundled_runtime_dir()) prepare_portable_program(*directory);
+  // `deploy` and script/package ask for the version to learn whether the program has all its libraries.
+  if (argc == 2 && std::string_view(argv[1]) == "--version") cc::load_deferred_libraries();
   return cc::cli::run_cli(argc, argv);
 }

@@ -1,6 +1,7 @@
 """bundle.py PROGRAM DIR: fills DIR with all that PROGRAM needs of a system, and prints the files that it took.
 
-These are the libraries, their loader, and data: the locale C.UTF-8, time zones and CA certificates.
+These are the libraries, their loader, and data: the locale C.UTF-8, time zones and CA certificates. PROGRAM is the
+result of packaging/undefer.
 For a cross build, script/package sets SYSROOT, TARGET_CC and EMULATOR.
 """
 
@@ -80,15 +81,9 @@ def write_stub(target, names):
 
 
 def reject_stub_calls(program, stubbed):
-    def names(kind, file):
-        return {symbol.partition("@")[0] for symbol in list_symbols(kind, file)}
-
-    called = names("undefined", program)
-    for library, file in stubbed.items():
-        if functions := sorted(called & names("defined", file)):
-            sys.exit(
-                f"{program} calls {functions[0]} of {library}, which would get a stub; remove it from STUBBED_LIBRARIES"
-            )
+    for library in command_output("patchelf", "--print-needed", program).split():
+        if library in stubbed:
+            sys.exit(f"{program} calls {library}, which would get a stub; remove it from STUBBED_LIBRARIES")
 
 
 def main(program, directory):

@@ -157,9 +157,11 @@ def read_components(file):
 
 def test_debian_package_needs_only_libraries_that_debian_12_and_13_both_have(deb_root, deb_package):
     """tests/deployment runs it on both."""
-    loaded = dict(re.findall(r"(\S+?)[-.0-9]*\.so\S* => (\S+)", run("ldd", deb_root / PROGRAM)))
+    trace = subprocess.run([deb_root / PROGRAM, "--version"], env={"LD_DEBUG": "libs"}, capture_output=True, text=True)
+    loaded = {name: file for file, name in re.findall(r"calling init: (\S*/(\S+?)[-.0-9]*\.so\S*)", trace.stderr)}
     packed = {name for name, file in loaded.items() if file.startswith(str(deb_root))}
-    assert {"libyaml-cpp", "libfmt", "libpqxx"} <= packed and "libicudata" not in packed
+    assert {"libfmt", "libhiredis", "libldap"} <= packed and "libicudata" not in packed
+    assert {"libc", "libssl", "libcurl", "libpq"} <= loaded.keys()
     assert not {"libc", "libssl", "libcurl", "libpq"} & packed, "they get the security updates of the host"
     required = set(re.findall(r"lib[^ ,]+", run("dpkg-deb", "--field", deb_package, "Depends")))
     listed = read_components(deb_root / "usr/share/doc/config-center/sbom.cdx.json")
@@ -230,8 +232,9 @@ def test_function_that_the_program_calls_gets_no_stand_in(tmp_path):
     """For libldap, one that returns 0 would accept every password. tests/ldap tries a wrong one."""
     bundle = runpy.run_path(str(ROOT / "packaging/portable/bundle.py"))
     bundle["STUBBED_LIBRARIES"]["libldap"] = 0
-    with pytest.raises(SystemExit, match=r"calls ldap_\w+ of libldap"):
-        bundle["main"](BINARY, tmp_path / "lib")
+    run(ROOT / "packaging/undefer", BINARY, tmp_path / "program")
+    with pytest.raises(SystemExit, match="calls libldap"):
+        bundle["main"](tmp_path / "program", tmp_path / "lib")
 
 
 def test_launcher_reports_what_is_missing(tarball_root, tmp_path):

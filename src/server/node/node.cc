@@ -15,6 +15,7 @@
 #include "base/async/interruptible_sleep.h"
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
+#include "base/system/deferred_libraries.h"
 #include "base/system/host_port.h"
 #include "base/system/thread_name.h"
 #include "base/system/thread_priority.h"
@@ -591,6 +592,8 @@ Node::~Node() = default;
 Result<std::unique_ptr<Node>> Node::start(Settings settings, DataDirectory data_dir, const Clock& clock,
                                           Callbacks callbacks, const std::stop_token& stop,
                                           bool fetch_state_from_peers) {
+  // Later, loading would block an I/O thread, and an upgrade could have replaced the files.
+  load_deferred_libraries();
   auto impl = std::make_unique<Impl>(std::move(settings), std::move(data_dir), clock, std::move(callbacks));
   TRYV(impl->open(stop, fetch_state_from_peers));
   // Opens the sockets before a cluster is created: a node that cannot serve must not create one.

@@ -15,11 +15,13 @@ update_package_lists() {
 }
 
 # No package depends on the libraries that the program loads. All are searched at once, because each search reads the
-# lists of all packages; and also under /usr, since /lib has become a link.
+# lists of all packages; and also under /usr, since /lib has become a link. The program names those that it loads on
+# first use in an ELF note.
 library_packages() {
   : "${binary?}"
   [[ -n "$binary" ]] || return 0
-  ldd "$binary" 2>/dev/null | sed -n 's|.* => \(/[^ ]*\) .*|\1 /usr\1|p' | xargs -r dpkg -S 2>/dev/null | cut -d: -f1 | sort -u
+  LD_PRELOAD=$(LC_ALL=C grep -saoP '"soname":\["\K[^"]+' "$binary" | xargs) ldd "$binary" 2>/dev/null |
+    sed -n 's|.* => \(/[^ ]*\) .*|\1 /usr\1|p' | xargs -r dpkg -S 2>/dev/null | cut -d: -f1 | sort -u
 }
 
 required_packages() {
