@@ -5,8 +5,9 @@
 #include <limits>
 #include <memory>
 
+#include <openssl/core_names.h>
 #include <openssl/evp.h>
-#include <openssl/hmac.h>
+#include <openssl/params.h>
 #include <sodium.h>
 #include <zlib.h>
 
@@ -17,6 +18,7 @@ namespace cc {
 namespace {
 
 using DigestContext = std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)>;
+using MacContext = std::unique_ptr<EVP_MAC_CTX, decltype(&EVP_MAC_CTX_free)>;
 
 // Fetching an algorithm and creating a context costs as much as hashing a small document, so both are kept.
 const EVP_MD* sha256_algorithm() {
@@ -32,6 +34,20 @@ std::string compute_digest(const EVP_MD* algorithm, std::string_view bytes) {
   EVP_DigestUpdate(context.get(), bytes.data(), bytes.size());
   EVP_DigestFinal_ex(context.get(), out.data(), &length);
   return {reinterpret_cast<const char*>(out.data()), length};
+}
+
+// An HMAC with an empty key. Copying it is several times as fast as fetching its algorithms again.
+const EVP_MAC_CTX* hmac_sha256_prototype() {
+  static const EVP_MAC_CTX* const prototype = [] {
+    EVP_MAC_CTX* const context = EVP_MAC_CTX_new(EVP_MAC_fetch(nullptr, "HMAC", nullptr));
+    std::string digest = "SHA256";
+    const std::array parameters{OSSL_PARAM_construct_utf8_string(OSSL_MAC_PARAM_DIGEST, digest.data(), 0),
+                                OSSL_PARAM_construct_end()};
+    const unsigned char no_key = 0;
+    CHECK(context != nullptr && EVP_MAC_init(context, &no_key, 0, parameters.data()) == 1);
+    return context;
+  }();
+  return prototype;
 }
 
 std::string encode_base64(std::string_view bytes, int variant) {
@@ -89,10 +105,14 @@ std::string Digest::finish() {
 }
 
 std::string hmac_sha256(std::string_view key, std::string_view bytes) {
+  const MacContext context(EVP_MAC_CTX_dup(hmac_sha256_prototype()), &EVP_MAC_CTX_free);
   std::array<unsigned char, EVP_MAX_MD_SIZE> out{};
-  unsigned length = 0;
-  HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()), reinterpret_cast<const unsigned char*>(bytes.data()),
-       bytes.size(), out.data(), &length);
+  std::size_t length = 0;
+  // With a null pointer, the context keeps the key of the prototype, which is the empty one.
+  CHECK(context &&
+        EVP_MAC_init(context.get(), reinterpret_cast<const unsigned char*>(key.data()), key.size(), nullptr) == 1 &&
+        EVP_MAC_update(context.get(), reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size()) == 1 &&
+        EVP_MAC_final(context.get(), out.data(), &length, out.size()) == 1);
   return {reinterpret_cast<const char*>(out.data()), length};
 }
 

@@ -12,6 +12,7 @@ TEST(Bytes, DigestsMatchTheirTestVectors) {
   EXPECT_EQ(sha256_hex("abc"), "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
   EXPECT_EQ(to_hex(hmac_sha256("key", "The quick brown fox jumps over the lazy dog")),
             "f7bc83f430538424b13298e6aa6fb143ef4d59a14946175997479dbc2d1a3cd8");
+  EXPECT_EQ(to_hex(hmac_sha256({}, {})), "b613679a0814d9ec772f95d778c35fc5ff1697c493715653c6c712144292c5ad");
   EXPECT_EQ(crc32("123456789"), 0xCBF43926u);
   EXPECT_EQ(hash64(""), 0x1e924b9d737700d7u);  // SipHash-2-4 under a key of zeros
 }

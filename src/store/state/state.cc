@@ -41,6 +41,7 @@ struct State::Impl {
   std::unique_ptr<Database> database;
   std::unique_ptr<Checkpointer> checkpointer;  // of `database`
   std::optional<ApplyState> apply_state;       // absent after a rollback
+  IdentityChanges identity_changes;
 
   // The commands of the open transaction. To undo a command that has failed halfway, the transaction is rolled back and
   // the others are applied again. A savepoint would slow down every command, and defeat DeferredWrites.
@@ -290,6 +291,7 @@ Result<> State::commit() {
 void State::roll_back() {
   const ExclusiveUseGuard guard(impl_->in_use);
   impl_->apply_state.reset();
+  impl_->identity_changes = {};
   impl_->failed = false;
   if (!impl_->database) return;
   try {
@@ -318,11 +320,12 @@ Result<std::unique_ptr<ReleaseReader>> State::open_release_reader(std::size_t co
 }
 
 Result<IdentityData> State::read_identity_data() {
-  return impl_->query<IdentityData>(load_identity_data);
+  return impl_->query<IdentityData>([](Database& db) { return load_identity_data(db); });
 }
 
 Result<IdentityUpdate> State::take_identity_update(bool force_full_reload) {
-  return impl_->query<IdentityUpdate>([&](Database& db) { return take_identity_changes(db, force_full_reload); });
+  return impl_->query<IdentityUpdate>(
+      [&](Database& db) { return impl_->identity_changes.take(db, force_full_reload); });
 }
 
 Result<ReleasePtr> State::read_config(const std::string& address) {

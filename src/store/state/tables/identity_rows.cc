@@ -125,13 +125,18 @@ std::vector<std::string> load_token_public_keys(Database& database) {
 }
 
 Result<IdentityData> load_identity_data(Database& database) {
+  return load_identity_data(database, load_applications(database), load_teams(database));
+}
+
+Result<IdentityData> load_identity_data(Database& database, std::vector<Application> applications,
+                                        std::vector<Team> teams) {
   IdentityData identity;
   TRY(identity.users, load_users(database));
   identity.access_keys = mark_paused_keys(database, load_rows<kAccessKeyTable, "ORDER BY id">(database));
   identity.revoked_tokens = load_revoked_tokens(database);
   identity.token_public_keys = load_token_public_keys(database);
-  identity.applications = load_applications(database);
-  identity.teams = load_teams(database);
+  identity.applications = std::move(applications);
+  identity.teams = std::move(teams);
   identity.environments = load_environments(database);
   return identity;
 }

@@ -18,5 +18,8 @@ Result<std::vector<User>> load_users(Database& database, std::span<const std::st
 std::vector<AccessKey> load_access_keys(Database& database, std::span<const std::string> ids);
 std::vector<RevokedToken> load_revoked_tokens(Database& database);
 Result<IdentityData> load_identity_data(Database& database);
+// For a caller that has the current applications and teams already.
+Result<IdentityData> load_identity_data(Database& database, std::vector<Application> applications,
+                                        std::vector<Team> teams);
 
 }  // namespace cc::state
