@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -11,11 +12,23 @@
 namespace cc::identity {
 namespace {
 
-// Whether the application belongs to the team of a grant. Most grants have no team and need no
-// lookup.
-bool matches_team(const Caller& caller, std::string_view application, std::string_view team) {
-  return team.empty() || team == caller.application_team(application);
-}
+// Tells whether an application belongs to the team of a grant. It looks that up at most once: most grants have no team,
+// but a member of many teams has hundreds with one.
+class TeamMatcher {
+ public:
+  TeamMatcher(const Caller& caller, std::string_view application) : caller_(caller), application_(application) {}
+
+  bool matches(std::string_view team) {
+    if (team.empty()) return true;
+    if (!owner_) owner_ = caller_.application_team(application_);
+    return team == *owner_;
+  }
+
+ private:
+  const Caller& caller_;
+  std::string_view application_;
+  std::optional<std::string_view> owner_;
+};
 
 // Whether a grant for `granted` ("": any) covers `requested` ("": the request concerns no specific one).
 bool grant_covers(std::string_view granted, std::string_view requested) {
@@ -88,7 +101,7 @@ template <class Predicate>
 bool has_grant(const Caller& caller, Permission permission, const Predicate& applies) {
   const auto is_granted = [&](Permission required) {
     return std::ranges::any_of(
-        caller.grants, [&](const Grant& grant) { return grant_allows(grant, required) && applies(grant.scope); });
+        caller.grants, [&](const Grant& grant) { return applies(grant.scope) && grant_allows(grant, required); });
   };
   if (permission != Permission::reveal) return is_granted(permission);
   return is_granted(Permission::read) && is_granted(Permission::reveal);
@@ -207,9 +220,10 @@ bool Caller::has_permission(Permission permission, std::string_view environment,
   if (permission == Permission::reveal && !can_receive_secrets(environment)) return false;
   if (kind == Kind::system || (allow_anonymous_read && permission == Permission::read)) return true;
   if (permission == Permission::read && is_public(environment, application)) return true;
+  TeamMatcher team(*this, application);
   return has_grant(*this, permission, [&](const AccessScope& granted) {
     return grant_covers(granted.environment, environment) && grant_covers(granted.application, application) &&
-           matches_team(*this, application, granted.team);
+           team.matches(granted.team);
   });
 }
 
@@ -224,9 +238,10 @@ bool Caller::has_permission_anywhere(Permission permission, std::string_view env
   if (kind == Kind::system || (allow_anonymous_read && permission == Permission::read)) return true;
   if (permission == Permission::read && is_public_anywhere(*this, environment, application)) return true;
   if (has_owner_grant(*this, permission, environment, application, {})) return true;
+  TeamMatcher team(*this, application);
   return has_grant(*this, permission, [&](const AccessScope& granted) {
     return grant_overlaps(granted.environment, environment) && grant_overlaps(granted.application, application) &&
-           (application.empty() || matches_team(*this, application, granted.team));
+           (application.empty() || team.matches(granted.team));
   });
 }
 

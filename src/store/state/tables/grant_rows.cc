@@ -42,9 +42,11 @@ std::vector<Grant> load_effective_grants(Database& database, const std::string& 
 bool is_granted(Database& database, const std::vector<Grant>& grants, Permission permission,
                 std::string_view environment, std::string_view application, std::string_view config_name) {
   const auto covers = [](const std::string& scope, std::string_view name) { return scope.empty() || scope == name; };
+  const bool has_team = std::ranges::any_of(grants, [](const Grant& grant) { return !grant.scope.team.empty(); });
+  const std::optional<Application> found =
+      has_team ? find_application(database, std::string(application)) : std::nullopt;
   const auto covers_team = [&](const std::string& team) {
     if (team.empty()) return true;
-    const std::optional<Application> found = find_application(database, std::string(application));
     if (!found) return false;
     const auto owner = found->config_teams.find(std::string(config_name));
     return found->team == team ||
