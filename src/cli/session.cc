@@ -299,7 +299,14 @@ Result<http::ClientResponse> Session::send(http::ClientRequest request) {
   const bool is_write = kind == ServerFailover::RequestKind::write;
   // A dry run first checks the content. The check needs no key, so that the dry run has the key of the change.
   const bool has_key = is_write && request.target != contract::kCheckConfig.path;
-  if (has_key) request.headers.emplace_back("Idempotency-Key", next_idempotency_key());
+  const bool is_dry_run = request.target.contains("dry_run=true");
+  if (has_key && is_dry_run && idempotency_key.empty()) {
+    // A new key has no outcome, and a node would read all outcomes of the last day to find that out. The request still
+    // counts, so that a repetition with --idempotency-key numbers its keys in the same way.
+    ++sent_change_count_;
+  } else if (has_key) {
+    request.headers.emplace_back("Idempotency-Key", next_idempotency_key());
+  }
   if (is_write && !emergency_reason.empty())
     request.headers.emplace_back("X-Config-Emergency", percent_encode(emergency_reason));
   if (is_write && !pipeline_header.empty()) request.headers.emplace_back(kCiPipelineHeader, pipeline_header);
@@ -308,7 +315,7 @@ Result<http::ClientResponse> Session::send(http::ClientRequest request) {
     return is_server_unavailable(response) ||
            (has_timed_out(response) && (!is_write || steady_now() - started_at < kRetryWindow));
   };
-  const bool makes_change = has_key && !dry_run && !request.target.contains("dry_run=true");
+  const bool makes_change = has_key && !dry_run && !is_dry_run;
   bool may_be_made = false;
   const auto send_request = [&](http::Client& http_client) {
     auto response = http_client.send(request);
