@@ -293,3 +293,18 @@ def test_the_history_that_an_earlier_version_has_stored_is_concealed(make_node):
     admin = log_in(node)
     assert admin.read(with_value, release=1).text == admin.read(with_value, release=2).text
     assert admin.read(whole, release=1).body == plain
+
+
+def test_all_of_many_encrypted_keys_and_their_aliases_are_hidden_in_an_earlier_release(node, admin, make_user, app):
+    def content(logins):
+        lines = [f"db{number}: {{login: &p{number} {login}}}\n" for number, login in enumerate(logins)]
+        return "".join(lines) + "replica: {login: *p7}\npool: 1111\n"
+
+    address, old = f"dev/{app}/default/a.yaml", [f"{OLD}{number}x{app[4:]}" for number in range(100)]
+    admin.publish(address, content(old))
+    admin.publish(address, content(encrypt(admin, f"dev/{app}", f"{LIVE}{number}") for number in range(100)))
+
+    shown = make_user("developer").read(address, release=1).text
+    assert OLD not in shown and "pool: 1111" in shown and "*p7" in shown
+    decrypted = Client(node, make_key(admin, app)["key"]).read(address, release=1).text
+    assert all(login in decrypted for login in old)

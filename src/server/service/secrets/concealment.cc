@@ -8,6 +8,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/replace_all.h"
 #include "base/text/text.h"
+#include "documents/edit/copy_keys.h"
 #include "documents/edit/set_value.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
@@ -257,20 +258,23 @@ std::string ConfigSecrets::replace_secrets(std::string_view text) const {
 std::optional<std::string> ConfigSecrets::conceal_keys(ConfigFormat format, std::string content,
                                                        Comparison comparison) {
   const auto is_left = [&](const KeyedValue& entry) { return keys_.contains(entry.key) && is_exposed(entry.value); };
-  // An edit also changes the aliases of its key, so the keys are listed again after each one.
-  for (std::size_t edits = 0; edits <= encryption::kMaxEncryptedValuesPerConfig; ++edits) {
-    const std::vector<KeyedValue> values = list_keyed_values(format, content);
-    const auto next = std::ranges::find_if(values, is_left);
-    if (next == values.end()) return content;
-    std::optional<std::string> encrypted = encrypt_keeping_placeholders(next->value, comparison);
-    if (!encrypted) break;
-    auto edited = edit_key(
-        format, content,
-        {.key = next->key, .value = std::move(encrypted), .document_index = next->document, .is_string = true});
-    if (!edited) break;
+  // An edit also changes the aliases of its key, so an alias waits until the keys have been listed again.
+  for (std::size_t edit_count = 0;;) {
+    const AliasTargetMap aliases = find_aliased_keys(format, content);
+    std::vector<KeyEdit> edits;
+    for (const KeyedValue& entry : list_keyed_values(format, content)) {
+      if (!is_left(entry) || (!edits.empty() && aliases.contains({entry.document, entry.key}))) continue;
+      std::optional<std::string> encrypted = encrypt_keeping_placeholders(entry.value, comparison);
+      if (!encrypted || ++edit_count > encryption::kMaxEncryptedValuesPerConfig) return std::nullopt;
+      edits.push_back(
+          {.key = entry.key, .value = std::move(encrypted), .document_index = entry.document, .is_string = true});
+    }
+    if (edits.empty()) return content;
+    std::size_t failed = 0;
+    auto edited = edit_keys(format, content, edits, failed);
+    if (!edited) return std::nullopt;
     content = *std::move(edited);
   }
-  return std::nullopt;
 }
 
 std::string ConfigSecrets::conceal_assignments(ConfigFormat format, std::string_view content, Comparison comparison) {
