@@ -6,13 +6,16 @@ import functools
 from common import cpu_seconds
 from features.meter import Cost, measure_process, read_memory, wait_until_idle
 from features.scene import Scene, feature
-from features.shapes import SHAPES
+from features.shapes import SHAPES, Shape
 from harness import ROOT
 from harness.conformance.application import Application
 from harness.conformance.subjects import LIBRARIES, Program, build
 
 # The server merges, so a library sees little of a format. The list fills a field, and the others are unused keys.
-_SHAPES = [shape for shape in SHAPES if str(shape) in ("yaml", "properties", "json, a list of values")]
+_SHAPES = [
+    *(shape for shape in SHAPES if str(shape) in ("yaml", "properties")),
+    Shape("json", "a list of hosts", '"$word-$value"', None, '{"hosts": [', ",\n", "]}\n"),
+]
 
 
 @functools.cache

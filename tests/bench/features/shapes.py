@@ -74,7 +74,7 @@ SHAPES = [
         "\n}\n",
     ),
     Shape("json", "in one line", f'"$name":{_JSON}', "$name.pool.size", "{", ",", "}"),
-    Shape("json", "a list of values", '  "$word-$value"', None, '{"hosts": [\n', ",\n", "\n]}\n"),
+    Shape("json", "a list of values", '  "$word-$value"', None, '{"tags": [\n', ",\n", "\n]}\n"),
     Shape(
         "json",
         "deep, with comments",
