@@ -137,7 +137,7 @@ class LargeDocument(Scene):
         entries = self.document.edit().entries()
         self.cli("set", self.address, *(f"{key}={value}" for key, value in entries.items()), shows="published 1")
         assert entries.popitem()[1] in self.admin.read(self.address).text
-        edits = [{"key": key, "value": value} for key, value in entries.items()]
+        edits = [{"key": key, "value": value} for key, value in entries.items()][:20]  # the limit of a request
         item = {"format": self.shape.format, "content": self.document.text, "edits": edits}
         self.http("POST", "/v1/entries", {"items": [item]}, shows=edits[-1]["value"])
         self.publish_edit()

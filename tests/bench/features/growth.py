@@ -46,11 +46,13 @@ class Results:
     def __init__(self, feature, scenes):
         self.feature, (self._usual_scene, self._large_scene) = feature, scenes
         # The time of a first call includes one-time work, which would make the growth look smaller.
-        self._usual_runs, self._large_runs = [self._usual_scene.run(feature, measures_memory=True)], []
+        self._usual_runs, self._large_runs = [self._usual_scene.run(feature, measures_memory=False)], []
 
     def run_round(self):
-        self._usual_runs.append(self._usual_scene.run(self.feature, measures_memory=False))
-        self._large_runs.append(self._large_scene.run(self.feature, measures_memory=not self._large_runs))
+        # A call after a pause must get its memory from the kernel, which takes time. So both sizes pause, or neither.
+        measures_memory = not self._large_runs
+        self._usual_runs.append(self._usual_scene.run(self.feature, measures_memory))
+        self._large_runs.append(self._large_scene.run(self.feature, measures_memory))
         self.usual = summarize(self._usual_runs, self._usual_runs[1:])
         self.large = summarize(self._large_runs, self._large_runs)
 
