@@ -26,13 +26,13 @@ MEMORY_RESOLUTION_BYTES = 1 << 20
 CONCURRENT_SCENES = 6
 
 
-def summarize(runs, timed_runs):
-    """{(step, interface): {process: Cost}} with the median time and the highest peak, since reused memory hides one."""
+def summarize(runs):
+    """The medians, as {(step, interface): {process: Cost}}."""
     return {
         call: {
             process: Cost(
-                statistics.median(run[call][process].seconds for run in timed_runs),
-                max(run[call][process].peak_bytes for run in runs),
+                statistics.median(run[call][process].seconds for run in runs),
+                statistics.median(run[call][process].peak_bytes for run in runs),
             )
             for process in costs
         }
@@ -45,16 +45,14 @@ class Results:
 
     def __init__(self, feature, scenes):
         self.feature, (self._usual_scene, self._large_scene) = feature, scenes
-        # The time of a first call includes one-time work, which would make the growth look smaller.
-        self._usual_runs, self._large_runs = [self._usual_scene.run(feature, measures_memory=False)], []
+        self._usual_runs, self._large_runs = [], []
+        # A first call includes one-time work, which would make the growth look smaller.
+        self._usual_scene.run(feature, is_warm_up=True)
 
     def run_round(self):
-        # A call after a pause must get its memory from the kernel, which takes time. So both sizes pause, or neither.
-        measures_memory = not self._large_runs
-        self._usual_runs.append(self._usual_scene.run(self.feature, measures_memory))
-        self._large_runs.append(self._large_scene.run(self.feature, measures_memory))
-        self.usual = summarize(self._usual_runs, self._usual_runs[1:])
-        self.large = summarize(self._large_runs, self._large_runs)
+        self._usual_runs.append(self._usual_scene.run(self.feature))
+        self._large_runs.append(self._large_scene.run(self.feature))
+        self.usual, self.large = summarize(self._usual_runs), summarize(self._large_runs)
 
     def compare(self, subject, publish):
         """The Measurements. `publish` has the Results of that feature."""

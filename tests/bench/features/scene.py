@@ -42,7 +42,7 @@ class Scene:
         self.directory, self.shape, self.size, self.random = directory, shape, size, random
         self.resources = contextlib.ExitStack()
         self._numbers = itertools.count()
-        self._costs, self._measures_memory = {}, False
+        self._costs, self._is_warm_up = {}, False
 
     @classmethod
     def list_features(cls, shape):
@@ -70,9 +70,9 @@ class Scene:
     def prepare(self):
         raise NotImplementedError
 
-    def run(self, feature, measures_memory):
-        """Returns {(step, interface): {"node": Cost, "client": Cost}}. It takes pauses to measure the node's memory."""
-        self._costs, self._measures_memory = {}, measures_memory
+    def run(self, feature, is_warm_up=False):
+        """Returns {(step, interface): {"node": Cost, "client": Cost}}. A warm-up does not wait for the node to settle."""
+        self._costs, self._is_warm_up = {}, is_warm_up
         feature.run(self)
         return self._costs
 
@@ -103,7 +103,7 @@ class Scene:
         """Measures the node during the block. Yields the costs, to which the block can add that of a "client"."""
         assert (step, interface) not in self._costs, f"two calls are named {step!r}"
         costs = self._costs[step, interface] = {}
-        if self._measures_memory:
+        if not self._is_warm_up:
             wait_until_settled(self.node.process.pid)
         with measure_process(self.node.process.pid, clock) as costs["node"]:
             yield costs
