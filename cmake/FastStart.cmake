@@ -10,7 +10,7 @@ block(PROPAGATE CC_FAST_START_LIBRARIES)
   list(FILTER static EXCLUDE REGEX "^(atomic|rt|pthread)$")
   list(REMOVE_DUPLICATES static)
   # These are loaded by the first call of one of their functions.
-  set(deferred curl pq ldap archive sqlite3 nghttp2 hiredis cjose zxcvbn crypt)
+  set(deferred curl pq ldap archive sqlite3 nghttp2 hiredis cjose zxcvbn crypt z zstd yaml expat)
 
   set(archives "")
   foreach(name IN LISTS static)

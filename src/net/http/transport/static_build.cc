@@ -6,7 +6,6 @@
 
 #include <nss.h>
 #include <openssl/crypto.h>
-#include <openssl/ssl.h>
 #include <openssl/x509.h>
 
 namespace cc::http {
@@ -15,7 +14,7 @@ void disable_dynamic_module_loading() {
   ::__nss_configure_lookup("hosts", "files dns");
   ::__nss_configure_lookup("passwd", "files");
   ::__nss_configure_lookup("group", "files");
-  OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
 }
 
 std::string find_system_ca_bundle(const std::string& fallback_path) {
