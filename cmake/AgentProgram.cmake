@@ -6,7 +6,7 @@ set(names_base asio_impl async/deadline check clock compression crypto/certifica
   system/host_port system/local_addresses system/thread_name text/table text/text)
 set(names_model encrypted_content name_mappings noun quote types)
 set(names_documents formats/document formats/format formats/format_check formats/format_env formats/format_json
-  formats/format_properties formats/format_toml formats/format_yaml formats/scalars keys/flat_keys
+  formats/format_properties formats/format_toml formats/format_yaml formats/scalars keys/flat_keys keys/key_index
   keys/key_patterns keys/key_positions keys/nested_keys keys/properties_text keys/stages keys/value_kind
   merge/declaration merge/declared_order merge/merge_order merge/merged_document merge/source_selection
   keys/quoted_string merge/decrypted_values settings/yaml_field_reader)

@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <fmt/format.h>
 
 #include "cli/address.h"
@@ -25,6 +26,7 @@
 #include "documents/edit/copy_keys.h"
 #include "documents/edit/set_value.h"
 #include "documents/keys/flat_keys.h"
+#include "documents/keys/parsed_config.h"
 #include "model/release_provenance.h"
 
 namespace cc::cli {
@@ -85,34 +87,40 @@ std::optional<PublishedConfig> find_inherited_config(Session& session, const Con
   return *std::move(found);
 }
 
-// The number of the last document that has the key, or a list with this name.
-std::optional<std::size_t> find_document_with_key(ConfigFormat format, std::string_view content,
-                                                  const std::string& key) {
-  const FlatDocuments documents = flatten_config(format, content).value_or(FlatDocuments());
-  for (std::size_t number = documents.size(); number-- > 0;) {
-    const auto matches = [&](const FlatKeyValue& entry) {
-      return entry.key == key || entry.key.starts_with(key + "[");
-    };
-    if (std::ranges::any_of(documents[number].keys, matches)) return number;
-  }
-  return std::nullopt;
+// The key, or the name of the outermost list around it.
+std::string_view strip_from_bracket(std::string_view key) {
+  return key.substr(0, key.find('['));
+}
+
+// Maps the keys and lists of a config to the number of the last document that has them.
+boost::unordered_flat_map<std::string_view, std::size_t> index_documents_by_key(const ParsedConfig& config) {
+  boost::unordered_flat_map<std::string_view, std::size_t> numbers;
+  for (std::size_t number = 0; number < config.documents().size(); ++number)
+    for (const FlatKeyValue& entry : config.documents()[number].keys)
+      numbers[strip_from_bracket(entry.key)] = number;
+  return numbers;
 }
 
 // Copies the keys of `assignments` that only `inherited` has, so that they keep their notation. A list is copied as a
 // whole.
-Result<std::string> copy_inherited_keys(std::string content, const PublishedConfig& inherited,
+Result<std::string> copy_inherited_keys(const std::string& content, const PublishedConfig& inherited,
                                         const std::vector<Assignment>& assignments) {
   const ConfigFormat format = inherited.format;
+  ParseCache cache;
+  const ParsedConfigPtr source = cache.get(format, inherited.content),
+                        target = cache.get(format, content.empty() && format == ConfigFormat::json ? "{}" : content);
+  const auto inherited_keys = index_documents_by_key(*source);
+  auto own_keys = index_documents_by_key(*target);
+  std::vector<KeyCopySpec> copies;
   for (const Assignment& assignment : assignments) {
-    const std::string name = assignment.key.substr(0, assignment.key.find('['));
-    const auto from = find_document_with_key(format, inherited.content, name);
-    if (!assignment.value || !from || find_document_with_key(format, content, name)) continue;
-    const KeyCopySpec copied{
-        .target_document_index = 0, .target_key = name, .source_document_index = *from, .source_key = name};
-    if (content.empty() && format == ConfigFormat::json) content = "{}";
-    TRY(content, copy_keys(format, content, inherited.content, {&copied, 1}));
+    const std::string_view name = strip_from_bracket(assignment.key);
+    const auto from = inherited_keys.find(name);
+    if (!assignment.value || from == inherited_keys.end() || !own_keys.try_emplace(name, 0).second) continue;
+    copies.push_back(
+        {.target_key = std::string(name), .source_document_index = from->second, .source_key = std::string(name)});
   }
-  return content;
+  if (copies.empty()) return content;
+  return copy_keys(cache, *target, *source, copies);
 }
 
 // Adds the config to `edits` if it changes. A config that was found by a pattern need not contain the values.

@@ -3,19 +3,15 @@
 #include <algorithm>
 #include <cstdint>
 #include <limits>
-#include <map>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "documents/diff/common_subsequence.h"
+
 namespace cc {
 namespace {
-
-// Above either limit, the middle of the two texts is treated as one replacement: such a diff is too long to read and
-// too slow to compute.
-constexpr std::int64_t kMaxEditDistance = 2000;
-constexpr std::int64_t kMaxSteps = 20'000'000;
 
 using Kind = DiffLine::Kind;
 
@@ -35,70 +31,6 @@ std::vector<std::string_view> split_lines_keeping_newlines(std::string_view text
   return lines;
 }
 
-// The unchanged lines of two number sequences, found by Myers' greedy algorithm: `false` means removed (in a) or
-// added (in b).
-struct CommonLines {
-  std::vector<bool> in_a, in_b;
-};
-
-CommonLines longest_common_subsequence(const std::vector<std::uint32_t>& a, const std::vector<std::uint32_t>& b) {
-  const auto n = static_cast<std::int64_t>(a.size());
-  const auto m = static_cast<std::int64_t>(b.size());
-  CommonLines common{std::vector<bool>(a.size()), std::vector<bool>(b.size())};
-  const std::int64_t max = std::min(n + m, kMaxEditDistance);
-  const auto same = [&](std::int64_t x, std::int64_t y) {
-    return a[static_cast<std::size_t>(x)] == b[static_cast<std::size_t>(y)];
-  };
-
-  // reached[d] holds, for k = -d, -d+2 … d, the furthest position in a of a path with d differences on diagonal k.
-  std::vector<std::vector<std::int32_t>> reached;
-  const auto furthest_x = [&](std::int64_t d, std::int64_t k) -> std::int64_t {
-    return reached[static_cast<std::size_t>(d)][static_cast<std::size_t>((k + d) / 2)];
-  };
-  const auto goes_down = [&](std::int64_t d, std::int64_t k) {  // from diagonal k + 1, adding a line of b
-    return k == -d || (k != d && furthest_x(d - 1, k - 1) < furthest_x(d - 1, k + 1));
-  };
-  const auto snake_start = [&](std::int64_t d, std::int64_t k) -> std::int64_t {  // in a, after the d-th difference
-    if (d == 0) return 0;
-    return goes_down(d, k) ? furthest_x(d - 1, k + 1) : furthest_x(d - 1, k - 1) + 1;
-  };
-  std::int64_t steps = 0;
-  bool found = false;
-  for (std::int64_t d = 0; d <= max && !found; ++d) {
-    std::vector<std::int32_t> row(static_cast<std::size_t>(d) + 1);
-    for (std::int64_t k = -d; k <= d; k += 2) {
-      std::int64_t x = snake_start(d, k);
-      while (x < n && x - k < m && same(x, x - k)) {
-        ++x;
-        ++steps;
-      }
-      row[static_cast<std::size_t>((k + d) / 2)] = static_cast<std::int32_t>(x);
-      if (k == n - m && x >= n) {
-        found = true;
-        break;
-      }
-    }
-    steps += d;
-    reached.push_back(std::move(row));
-    if (steps > kMaxSteps) break;
-  }
-  if (!found) return common;
-
-  std::int64_t x = n;
-  std::int64_t y = m;
-  for (std::int64_t d = static_cast<std::int64_t>(reached.size()) - 1; d >= 0; --d) {
-    const std::int64_t k = x - y;
-    const std::int64_t start = snake_start(d, k);
-    while (x > start) {
-      --x, --y;
-      common.in_a[static_cast<std::size_t>(x)] = true;
-      common.in_b[static_cast<std::size_t>(y)] = true;
-    }
-    if (d > 0) goes_down(d, k) ? --y : --x;
-  }
-  return common;
-}
-
 std::string format_hunk_range(std::size_t first, std::size_t count) {
   if (count == 1) return std::to_string(first);
   return fmt::format("{},{}", count == 0 ? first - 1 : first, count);
@@ -115,18 +47,15 @@ Diff::Diff(std::string_view before, std::string_view after) : before_(before), a
          a[a.size() - 1 - tail] == b[b.size() - 1 - tail])
     ++tail;
 
-  // Lines as numbers. An ordered map, because a hash map could be made slow by chosen lines.
-  std::map<std::string_view, std::uint32_t> numbers;
-  const auto number = [&](const std::vector<std::string_view>& lines) {
-    std::vector<std::uint32_t> out;
-    for (std::size_t i = common_prefix_lines_; i < lines.size() - tail; ++i) {
-      out.push_back(numbers.try_emplace(lines[i], static_cast<std::uint32_t>(numbers.size())).first->second);
-    }
-    return out;
+  const auto hash_middle = [&](const std::vector<std::string_view>& lines) {
+    std::vector<std::size_t> hashes(lines.size() - tail - common_prefix_lines_);
+    for (std::size_t i = 0; i < hashes.size(); ++i)
+      hashes[i] = std::hash<std::string_view>()(lines[common_prefix_lines_ + i]);
+    return hashes;
   };
-  const std::vector<std::uint32_t> middle_a = number(a);
-  const std::vector<std::uint32_t> middle_b = number(b);
-  CommonLines common = longest_common_subsequence(middle_a, middle_b);
+  CommonElements common = find_common_subsequence(hash_middle(a), hash_middle(b), [&](std::size_t x, std::size_t y) {
+    return a[common_prefix_lines_ + x] == b[common_prefix_lines_ + y];
+  });
   old_unchanged_ = std::move(common.in_a);
   new_unchanged_ = std::move(common.in_b);
 }

@@ -10,12 +10,16 @@
 #include <set>
 #include <utility>
 
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "documents/diff/diff.h"
 #include "documents/diff/key_matching.h"
+#include "documents/formats/char_set.h"
 #include "documents/keys/key_patterns.h"
+#include "documents/keys/parsed_config.h"
 #include "documents/keys/text_values.h"
 #include "documents/keys/value_kind.h"
 #include "documents/keys/verbatim_keys.h"
@@ -55,57 +59,70 @@ class KeyDiffBuilder {
       : formats_(formats), contents_(contents), pairing_(pairing), mask_(mask) {
     for (const KeyMatching::Side side : {KeyMatching::before, KeyMatching::after})
       for (const FlatDocument& document : contents[side]->documents)
-        values_[side].push_back(mask.empty() ? ValuesByKey() : index_by_key(document.keys));
+        values_[side].emplace_back(document.keys);
+    for (const FlatDocument& document : contents[KeyMatching::before]->documents)
+      is_paired_.emplace_back(document.keys.size());
     for (const KeyMatching::Side side : {KeyMatching::after, KeyMatching::before})
       for (std::size_t i = 0; i < contents[side]->documents.size(); ++i)
         add(side, i);
   }
 
-  // Numbers are sorted by their value, and of two rows with one key the removed one is first.
-  std::vector<ChangedKey> take_sorted_rows() && {
-    std::ranges::sort(rows_, [](const ChangedKey& a, const ChangedKey& b) {
-      const int order = ::strverscmp(a.key.c_str(), b.key.c_str());
-      return order != 0 ? order < 0 : std::pair(a.after.has_value(), a.kind) < std::pair(b.after.has_value(), b.kind);
-    });
-    return std::move(rows_);
-  }
+  std::vector<ChangedKey> take_rows() && { return std::move(rows_); }
 
  private:
   static constexpr std::size_t kMaxItemName = 200;  // each row has a copy
 
+  // A value with the items around it.
+  struct Position {
+    KeyMatching::Side side;
+    std::size_t document;
+    const FlatKeyValue& value;
+    std::span<const KeyMatching::ListItem* const> enclosing;
+  };
+
   // The new side must be added first.
   void add(KeyMatching::Side side, std::size_t document) {
     const FlatDocument& values = contents_[side]->documents[document];
-    std::map<std::string_view, ChangedKey> unpaired;
+    boost::unordered_flat_map<const KeyMatching::ListItem*, std::size_t> unpaired;  // their rows
     for (const FlatKeyValues* keys : {&values.keys, &values.empty_maps}) {
-      for (const FlatKeyValue& value : *keys) {
-        const std::vector<const KeyMatching::ListItem*> enclosing = pairing_.enclosing_items(side, document, value.key);
-        ChangedKey row{.key = value.key + format_document_number_suffix(document)};
-        for (const KeyMatching::ListItem* item : enclosing) {
-          if (!item->name.empty()) row.item_name = display_name(side, document, *item, value);
-          if (side == KeyMatching::after && item->moved && moved_.insert(item).second)
-            add_moved(document, *item, value, row);
-        }
-        const FlatKeyValue* const other = pairing_.counterpart_value(side, document, value.key);
-        if (side == KeyMatching::after && other == nullptr) added_.emplace(document, value.key);
-        if (!enclosing.back()->counterpart_index) {
-          unpaired.try_emplace(enclosing.back()->key, std::move(row))
-              .first->second.item_values.push_back(apply_mask(side, document, value));
+      for (std::size_t i = 0; i < keys->size(); ++i) {
+        if (side == KeyMatching::before && keys == &values.keys && is_paired_[document][i]) continue;
+        const FlatKeyValue& value = (*keys)[i];
+        const KeyMatching::ListItems enclosing = pairing_.enclosing_items(side, document, value.key);
+        const KeyMatching::ListItem& item = *enclosing.back();
+        const Position position{side, document, value, {enclosing.data(), enclosing.size()}};
+        if (side == KeyMatching::after) add_moved_items(position);
+        const FlatKeyValue* const other = pairing_.counterpart_value(side, document, item, value.key);
+        if (side == KeyMatching::after && other == nullptr) added_.emplace_back(document, value.key);
+        if (!item.counterpart_index) {
+          const auto [row, is_new] = unpaired.try_emplace(&item, rows_.size());
+          if (is_new) rows_.push_back(make_row(position));
+          rows_[row->second].item_values.push_back(apply_mask(side, document, value));
         } else if (other == nullptr && (side == KeyMatching::after || !was_filled(document, value))) {
+          ChangedKey& row = rows_.emplace_back(make_row(position));
           (side == KeyMatching::after ? row.after : row.before) = format_masked(side, document, value);
-          rows_.push_back(std::move(row));
         } else if (other != nullptr && side == KeyMatching::after) {
-          if (keys == &values.keys && value.key.contains('*')) compare_order(*enclosing.back(), *other, row);
-          compare(document, *other, value, row);
+          if (keys == &values.keys && value.key.contains('*')) compare_order(position, *other);
+          compare(position, *other);
         }
       }
     }
-    for (auto& [key, row] : unpaired) {
-      row.key = item_row_key(key, document);
+    for (const auto& [item, index] : unpaired) {
+      ChangedKey& row = rows_[index];
+      row.key = item_row_key(item->key, document);
       row.kind = RowKind::item_added_or_removed;
-      (side == KeyMatching::after ? row.after : row.before) = format_item(formats_[side], key, row.item_values);
-      rows_.push_back(std::move(row));
+      (side == KeyMatching::after ? row.after : row.before) = format_item(formats_[side], item->key, row.item_values);
     }
+  }
+
+  // Returns a row with the key and the name of the item.
+  ChangedKey make_row(const Position& at) const {
+    ChangedKey row{.key = at.value.key};
+    if (at.document != 0) row.key += format_document_number_suffix(at.document);
+    const auto named = std::find_if(at.enclosing.rbegin(), at.enclosing.rend(),
+                                    [](const KeyMatching::ListItem* item) { return !item->name.empty(); });
+    if (named != at.enclosing.rend()) row.item_name = display_name(at.side, at.document, **named, at.value);
+    return row;
   }
 
   // `row` has the key and the name of the item.
@@ -116,28 +133,36 @@ class KeyDiffBuilder {
     rows_.push_back(std::move(row));
   }
 
-  void compare(std::size_t document, const FlatKeyValue& old, const FlatKeyValue& current, const ChangedKey& row) {
-    const std::size_t old_document = *pairing_.counterpart_document(KeyMatching::after, document);
+  void compare(const Position& at, const FlatKeyValue& old) {
+    const FlatKeyValue& current = at.value;
+    const std::size_t old_document = *at.enclosing.front()->counterpart_index;
+    if (const KeyIndex& keys = values_[KeyMatching::before][old_document]; keys.has_element(old))
+      is_paired_[old_document][keys.position_of(old)] = true;
     if (!is_same_value(formats_[0], old, formats_[1], current))
-      add_row(row, RowKind::value_changed, format_masked(KeyMatching::before, old_document, old),
-              format_masked(KeyMatching::after, document, current));
+      add_row(make_row(at), RowKind::value_changed, format_masked(KeyMatching::before, old_document, old),
+              format_masked(KeyMatching::after, at.document, current));
     const QuotedPathsByKey &old_paths = contents_[0]->quoted_paths[old_document],
-                           &paths = contents_[1]->quoted_paths[document];
-    const std::string& from = old_paths.contains(old.key) ? old_paths.at(old.key) : old.key;
-    const std::string& to = paths.contains(current.key) ? paths.at(current.key) : current.key;
-    if ((from == old.key) != (to == current.key) || strip_list_indexes(from) != strip_list_indexes(to))
-      add_row(row, RowKind::moved, from, to);
+                           &paths = contents_[1]->quoted_paths[at.document];
+    if (old_paths.empty() && paths.empty()) return;
+    const auto exact_path = [](const QuotedPathsByKey& quoted, const std::string& key) -> std::string_view {
+      const auto found = quoted.find(key);
+      return found == quoted.end() ? key : found->second;
+    };
+    const std::string_view from = exact_path(old_paths, old.key), to = exact_path(paths, current.key);
+    if ((from == old.key) != (to == current.key) || (from != to && strip_list_indexes(from) != strip_list_indexes(to)))
+      add_row(make_row(at), RowKind::moved, std::string(from), std::string(to));
   }
 
   // The order of keys counts only among patterns such as /admin/**, of which readers take the first that matches.
-  void compare_order(const KeyMatching::ListItem& item, const FlatKeyValue& old, const ChangedKey& row) {
-    const FlatKeyValue* const previous = std::exchange(last_pattern_[&item], &old);
+  void compare_order(const Position& at, const FlatKeyValue& old) {
+    const FlatKeyValue* const previous = std::exchange(last_pattern_[at.enclosing.back()], &old);
     if (previous != nullptr && std::less()(&old, previous))
-      add_row(row, RowKind::moved, "before " + previous->key, "after " + previous->key);
+      add_row(make_row(at), RowKind::moved, "before " + previous->key, "after " + previous->key);
   }
 
   std::string format_masked(KeyMatching::Side side, std::size_t document, const FlatKeyValue& value) const {
-    return format_display_value(formats_[side], apply_mask(side, document, value));
+    if (!should_mask(side, document, value)) return format_display_value(formats_[side], value);
+    return format_display_value(formats_[side], {value.key, std::string(mask_)});
   }
 
   bool should_mask(KeyMatching::Side side, std::size_t document, const FlatKeyValue& value) const {
@@ -158,21 +183,28 @@ class KeyDiffBuilder {
     return is_hidden ? std::string_view() : name;
   }
 
-  void add_moved(std::size_t document, const KeyMatching::ListItem& item, const FlatKeyValue& first, ChangedKey row) {
-    if (item.key == first.key && item.name.empty())
-      row.item_name = escape_unprintable(format_masked(KeyMatching::after, document, first), kMaxItemName);
-    row.key = item_row_key(item.key, document);
-    add_row(row, RowKind::moved,
-            item_row_key(item.counterpart_key, *pairing_.counterpart_document(KeyMatching::after, document)), row.key);
+  // Adds a row for each moved item of which this is the first value.
+  void add_moved_items(const Position& at) {
+    for (std::size_t depth = 0; depth < at.enclosing.size(); ++depth) {
+      const KeyMatching::ListItem& item = *at.enclosing[depth];
+      if (!item.moved || !moved_.insert(&item).second) continue;
+      ChangedKey row = make_row({at.side, at.document, at.value, at.enclosing.first(depth + 1)});
+      if (item.key == at.value.key && item.name.empty())
+        row.item_name = escape_unprintable(format_masked(at.side, at.document, at.value), kMaxItemName);
+      row.key = item_row_key(item.key, at.document);
+      add_row(row, RowKind::moved, item_row_key(item.counterpart_key, *at.enclosing.front()->counterpart_index),
+              row.key);
+    }
   }
 
   // Whether a formerly empty [] or {} now has members, whose own rows already describe the change.
-  bool was_filled(std::size_t document, const FlatKeyValue& value) const {
+  bool was_filled(std::size_t document, const FlatKeyValue& value) {
     if (value.type != FlatValueType::empty_list && value.type != FlatValueType::empty_map) return false;
     const std::string inside = *pairing_.counterpart_key(KeyMatching::before, document, value.key) +
                                (value.type == FlatValueType::empty_list ? '[' : '.');
     const std::size_t other = *pairing_.counterpart_document(KeyMatching::before, document);
-    const auto found = added_.lower_bound({other, inside});
+    if (!std::exchange(is_added_sorted_, true)) std::ranges::sort(added_);
+    const auto found = std::ranges::lower_bound(added_, DocumentKey(other, inside));
     return found != added_.end() && found->first == other && found->second.starts_with(inside);
   }
 
@@ -180,17 +212,20 @@ class KeyDiffBuilder {
   const std::array<const VerbatimFlatConfig*, 2> contents_;
   const KeyMatching& pairing_;
   const std::string_view mask_;
-  std::array<std::vector<ValuesByKey>, 2> values_;  // by side and document; only with a mask
-  std::set<const KeyMatching::ListItem*> moved_;
-  std::map<const KeyMatching::ListItem*, const FlatKeyValue*> last_pattern_;  // its value on the old side
-  std::set<std::pair<std::size_t, std::string_view>> added_;                  // document and key
+  std::array<std::vector<KeyIndex>, 2> values_;  // by side and document
+  std::vector<std::vector<bool>> is_paired_;     // for each key of the old side, by document
+  boost::unordered_flat_set<const KeyMatching::ListItem*> moved_;
+  boost::unordered_flat_map<const KeyMatching::ListItem*, const FlatKeyValue*>
+      last_pattern_;  // its value on the old side
+  std::vector<DocumentKey> added_;
+  bool is_added_sorted_ = false;
   std::vector<ChangedKey> rows_;
 };
 
 // For each byte of XML, whether a parser gets it: it is in a text, in CDATA or in the value of an attribute.
 std::vector<bool> mark_xml_data_bytes(std::string_view content) {
   const bool preserves_whitespace = content.contains("xml:space");
-  std::vector<bool> is_data;
+  std::vector<bool> is_data(content.size());
   for (bool in_tag = false; !content.empty();) {
     const auto past = [&](std::string_view end) {
       return std::min(content.find(end, 1), content.size() - end.size()) + end.size();
@@ -203,12 +238,14 @@ std::vector<bool> mark_xml_data_bytes(std::string_view content) {
     } else if (in_tag && (content[0] == '"' || content[0] == '\'')) {
       part = {past(content.substr(0, 1)), true};
     } else if (in_tag || content[0] == '<') {
+      static constexpr CharSet kTagSigns("<>\"'");
       in_tag = content[0] != '>';
+      if (in_tag) part.first = kTagSigns.find_in(content, 1);
     } else {
       const std::string_view text = content.substr(0, content.find('<'));
       part = {text.size(), preserves_whitespace || !trim(text).empty()};
     }
-    is_data.insert(is_data.end(), part.first, part.second);
+    if (part.second) std::fill_n(is_data.end() - std::ssize(content), part.first, true);
     content.remove_prefix(part.first);
   }
   return is_data;
@@ -226,12 +263,16 @@ class TextLines {
     bool needs_quotes = false;  // to show whitespace at its end, and in XML at its beginning
   };
 
-  TextLines(ConfigFormat format, std::string_view content) : is_xml_(format == ConfigFormat::xml) {
-    for (TextAssignment& value : extract_text_assignments(format, content))
-      if (value.value.data() != nullptr) values_.emplace(value.value.begin(), std::move(value));
+  // `config` must outlive this object.
+  explicit TextLines(const ParsedConfig& config) : is_xml_(config.format() == ConfigFormat::xml) {
+    const std::string_view content = config.content();
+    for (const TextAssignment& value : config.assignments())
+      if (value.value.data() != nullptr) values_.push_back(&value);
+    text_.reserve(content.size() + 1);
     const std::vector<bool> is_data = is_xml_ ? mark_xml_data_bytes(content) : std::vector(content.size(), true);
     const auto is_layout = [&](const char& c) {
-      return !is_data[static_cast<std::size_t>(&c - content.data())] && trim({&c, 1}).empty();
+      static constexpr CharSet kBlanks(" \t\r\n");
+      return kBlanks.contains(c) && !is_data[static_cast<std::size_t>(&c - content.data())];
     };
     for (std::size_t number = 1, begin = 0, end = 0; begin < content.size(); ++number, begin = end + 1) {
       end = std::min(content.find('\n', begin), content.size());
@@ -255,17 +296,18 @@ class TextLines {
     Line line{.number = lines_[index - 1].first, .text = lines_[index - 1].second};
     line.needs_quotes = is_xml_ ? trim(line.text) != line.text : line.text.ends_with(' ') || line.text.ends_with('\t');
     const char *from = line.text.data(), *const end = from + line.text.size();
-    auto at = values_.lower_bound(from);
-    for (at = at == values_.begin() ? at : std::prev(at); at != values_.end() && at->first <= end; ++at) {
-      const TextAssignment& found = at->second;
-      const char* const value_end = at->first + found.value.size();
+    const auto start_of = [](const TextAssignment* assignment) { return assignment->value.begin(); };
+    auto at = std::ranges::lower_bound(values_, from, {}, start_of);
+    for (at = at == values_.begin() ? at : std::prev(at); at != values_.end() && start_of(*at) <= end; ++at) {
+      const TextAssignment& found = **at;
+      const char *const value_begin = found.value.begin(), *const value_end = found.value.end();
       if (value_end < from) continue;
       const std::string key = found.name == kValueOnlyLineKey ? fmt::format("line {}", line.number)
                                                               : found.parent_path + found.name.substr(0, kMaxCopy);
-      if (at->first < from || value_end > end) {
+      if (value_begin < from || value_end > end) {
         line.continued.push_back({key, std::string(found.value.substr(0, kMaxCopy))});
       } else {
-        line.skeleton.append(std::exchange(from, value_end), at->first).push_back('\n');
+        line.skeleton.append(std::exchange(from, value_end), value_begin).push_back('\n');
         line.values.push_back({key, std::string(found.value)});
       }
     }
@@ -275,7 +317,7 @@ class TextLines {
 
  private:
   const bool is_xml_;
-  std::map<const char*, TextAssignment> values_;
+  std::vector<const TextAssignment*> values_;  // in the order of the text
   std::vector<std::pair<std::size_t, std::string_view>> lines_;
   std::string text_;
 };
@@ -294,8 +336,13 @@ std::string format_masked_line(const TextLines::Line& line, std::string_view mas
     return std::string(mask);
   std::string text;
   auto value = line.values.begin();
-  for (const char c : line.skeleton)
-    text += c == '\n' ? mask_line_value(*value++, mask) : std::string(1, c);
+  for (const char c : line.skeleton) {
+    if (c == '\n') {
+      text += mask_line_value(*value++, mask);
+    } else {
+      text += c;
+    }
+  }
   return line.needs_quotes ? '"' + text + '"' : text;
 }
 
@@ -441,25 +488,69 @@ std::string describe_line_endings(std::string_view text) {
   return text.ends_with('\n') ? ends : ends + ", none after the last line";
 }
 
-// nullopt if the content has no keys, or too many. An empty content is one empty document.
-std::optional<VerbatimFlatConfig> flatten_for_diff(ConfigFormat format, std::string_view content, bool verbatim) {
-  if (!content.empty() && !can_flatten(format)) return std::nullopt;
-  VerbatimFlatConfig keys;
-  if (!content.empty() && verbatim) {
-    auto parsed = flatten_verbatim(format, content);
-    if (!parsed) return std::nullopt;
-    keys = *std::move(parsed);
-  } else if (!content.empty()) {
-    auto parsed = flatten_config(format, content);
-    if (!parsed) return std::nullopt;
-    keys.documents = *std::move(parsed);
-    for (FlatDocument& document : keys.documents) {
+// Returns null if the content has no keys, or too many. An empty content is one empty document. The result may be in
+// `storage`.
+const VerbatimFlatConfig* flatten_for_diff(const ParsedConfig& config, bool verbatim, VerbatimFlatConfig& storage) {
+  const bool is_empty = config.content().empty();
+  if (!is_empty && !can_flatten(config.format())) return nullptr;
+  if (!is_empty && verbatim) {
+    if (!config.verbatim()) return nullptr;
+    if (!config.verbatim()->documents.empty()) return &*config.verbatim();
+  } else if (!is_empty) {
+    auto parsed = config.document().and_then(flatten_document);
+    if (!parsed) return nullptr;
+    storage.documents = *std::move(parsed);
+    for (FlatDocument& document : storage.documents) {
       if (document.spring_keys) document.keys = *std::move(document.spring_keys);
     }
   }
-  if (keys.documents.empty()) keys.documents.emplace_back();
-  keys.quoted_paths.resize(keys.documents.size());
-  return keys;
+  if (storage.documents.empty()) storage.documents.emplace_back();
+  storage.quoted_paths.resize(storage.documents.size());
+  return &storage;
+}
+
+// Numbers are sorted by their value, and of two rows with one key the removed one is first.
+void sort_by_key(std::vector<ChangedKey>& rows) {
+  const auto precedes = [](const ChangedKey& a, const ChangedKey& b) {
+    const int order = ::strverscmp(a.key.c_str(), b.key.c_str());
+    return order != 0 ? order < 0 : std::pair(a.after.has_value(), a.kind) < std::pair(b.after.has_value(), b.kind);
+  };
+  // A row is too large to be moved many times.
+  std::vector<std::reference_wrapper<ChangedKey>> order(rows.begin(), rows.end());
+  std::stable_sort(order.begin(), order.end(), precedes);
+  std::vector<ChangedKey> sorted;
+  sorted.reserve(rows.size());
+  for (ChangedKey& row : order)
+    sorted.push_back(std::move(row));
+  rows = std::move(sorted);
+}
+
+enum class RowOrder : unsigned char { any, by_key };
+
+std::optional<std::vector<ChangedKey>> compute_rows(const ParsedConfig& before, const ParsedConfig& after,
+                                                    const Deadline& deadline, std::string_view password_mask,
+                                                    const KeyMatching::NameNormalizer& normalize_name, RowOrder order) {
+  if (before.format() == after.format() && before.content() == after.content()) return std::vector<ChangedKey>();
+  // Only Spring Boot reads properties in the place of another format.
+  const bool verbatim = is_key_value_format(before.format()) == is_key_value_format(after.format());
+  VerbatimFlatConfig old_storage, new_storage;
+  const VerbatimFlatConfig *const old = flatten_for_diff(before, verbatim, old_storage), *const current =
+                                                                                             flatten_for_diff(
+                                                                                                 after, verbatim,
+                                                                                                 new_storage);
+  if (deadline.is_expired()) return std::nullopt;
+  if (old == nullptr || current == nullptr) {
+    auto rows = LineDiffBuilder(TextLines(before), TextLines(after), password_mask, normalize_name != nullptr).rows();
+    if (after.format() != ConfigFormat::text || before.content().empty() || after.content().empty()) return rows;
+    const std::string old_ends = describe_line_endings(before.content()), ends = describe_line_endings(after.content());
+    if (old_ends != ends) rows.push_back({.key = "line ends", .before = old_ends, .after = ends});
+    return rows;
+  }
+  const KeyMatching pairing(old->documents, current->documents, {}, deadline, normalize_name);
+  if (deadline.is_expired()) return std::nullopt;
+  auto rows = KeyDiffBuilder({before.format(), after.format()}, {old, current}, pairing, password_mask).take_rows();
+  if (order == RowOrder::by_key) sort_by_key(rows);
+  return rows;
 }
 
 }  // namespace
@@ -468,24 +559,20 @@ std::optional<std::vector<ChangedKey>> diff_keys(ConfigFormat old_format, std::s
                                                  ConfigFormat new_format, std::string_view after,
                                                  const Deadline& deadline, std::string_view password_mask,
                                                  const KeyMatching::NameNormalizer& normalize_name) {
-  // Only Spring Boot reads properties in the place of another format.
-  const bool verbatim = is_key_value_format(old_format) == is_key_value_format(new_format);
-  const auto old = flatten_for_diff(old_format, before, verbatim),
-             current = flatten_for_diff(new_format, after, verbatim);
-  if (deadline.is_expired()) return std::nullopt;
-  if (!old || !current) {
-    auto rows = LineDiffBuilder(TextLines(old_format, before), TextLines(new_format, after), password_mask,
-                                normalize_name != nullptr)
-                    .rows();
-    if (new_format == ConfigFormat::text && !before.empty() && !after.empty() &&
-        describe_line_endings(before) != describe_line_endings(after))
-      rows.push_back(
-          {.key = "line ends", .before = describe_line_endings(before), .after = describe_line_endings(after)});
-    return rows;
-  }
-  const KeyMatching pairing(old->documents, current->documents, {}, deadline, normalize_name);
-  if (deadline.is_expired()) return std::nullopt;
-  return KeyDiffBuilder({old_format, new_format}, {&*old, &*current}, pairing, password_mask).take_sorted_rows();
+  return diff_keys(ParsedConfig(old_format, before), ParsedConfig(new_format, after), deadline, password_mask,
+                   normalize_name);
+}
+
+std::optional<std::vector<ChangedKey>> diff_keys(const ParsedConfig& before, const ParsedConfig& after,
+                                                 const Deadline& deadline, std::string_view password_mask,
+                                                 const KeyMatching::NameNormalizer& normalize_name) {
+  return compute_rows(before, after, deadline, password_mask, normalize_name, RowOrder::by_key);
+}
+
+std::optional<std::vector<ChangedKey>> diff_keys_unsorted(const ParsedConfig& before, const ParsedConfig& after,
+                                                          const Deadline& deadline,
+                                                          const KeyMatching::NameNormalizer& normalize_name) {
+  return compute_rows(before, after, deadline, {}, normalize_name, RowOrder::any);
 }
 
 bool is_same_value(ConfigFormat old_format, const FlatKeyValue& before, ConfigFormat new_format,

@@ -14,6 +14,8 @@
 
 namespace cc {
 
+class ParsedConfig;
+
 // One row of a diff. List items and documents are numbered as in the new content, except that removed ones keep their
 // old numbers. A removed row can therefore have the same key as another row.
 struct ChangedKey {
@@ -49,6 +51,13 @@ std::optional<std::vector<ChangedKey>> diff_keys(ConfigFormat old_format, std::s
                                                  ConfigFormat new_format, std::string_view after,
                                                  const Deadline& deadline = {}, std::string_view password_mask = {},
                                                  const KeyMatching::NameNormalizer& normalize_name = {});
+std::optional<std::vector<ChangedKey>> diff_keys(const ParsedConfig& before, const ParsedConfig& after,
+                                                 const Deadline& deadline = {}, std::string_view password_mask = {},
+                                                 const KeyMatching::NameNormalizer& normalize_name = {});
+// Returns the rows of diff_keys() in no particular order, for callers that do not show them.
+std::optional<std::vector<ChangedKey>> diff_keys_unsorted(const ParsedConfig& before, const ParsedConfig& after,
+                                                          const Deadline& deadline = {},
+                                                          const KeyMatching::NameNormalizer& normalize_name = {});
 
 // Returns true if diff_keys() treats the two values as equal.
 bool is_same_value(ConfigFormat old_format, const FlatKeyValue& before, ConfigFormat new_format,

@@ -9,22 +9,28 @@
 #include <cstddef>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
+
+#include <boost/container/static_vector.hpp>
+#include <boost/unordered/unordered_flat_map.hpp>
 
 #include "base/async/deadline.h"
 #include "documents/keys/flat_keys.h"
+#include "documents/keys/key_index.h"
+#include "documents/keys/key_patterns.h"
 
 namespace cc {
 
 // The documents must outlive this object. In all methods, `document_index` and `key` refer to the content on `side`.
+// Not thread-safe.
 class KeyMatching {
  public:
   enum Side { before, after };
-  // Returns true for values that must not affect the pairing, such as environment-specific ones. Called once per
-  // element of FlatDocument::keys, on both sides.
+  // Returns true for values that must not affect the pairing, such as environment-specific ones. Called with
+  // elements of FlatDocument::keys of both sides, as far as they decide something.
   using KeyPredicate = std::function<bool(const FlatKeyValue&)>;
   // Maps an item's name to its identity, so that differently named items can be paired. Returns "" for no identity.
   using NameNormalizer = std::function<std::string(const FlatKeyValue& name)>;
@@ -36,12 +42,17 @@ class KeyMatching {
     std::string_view counterpart_key{};              // "routes[3]"
     bool moved = false;                              // set on the fewest items that explain the new order
   };
+  using ListItems = boost::container::static_vector<const ListItem*, kMaxListIndexesPerKey + 1>;
 
   // Takes near-linear time. Once `deadline` has passed, the remaining lists are paired by position: check it
   // afterwards.
-  KeyMatching(const FlatDocuments& old_documents, const FlatDocuments& new_documents,
+  KeyMatching(std::span<const FlatDocument> old_documents, std::span<const FlatDocument> new_documents,
               const KeyPredicate& is_ignored = {}, const Deadline& deadline = {},
               const NameNormalizer& normalize_name = {});
+  // Pairs the documents like the constructor, but not their lists.
+  static KeyMatching of_documents(std::span<const FlatDocument> old_documents,
+                                  std::span<const FlatDocument> new_documents, const KeyPredicate& is_ignored,
+                                  const NameNormalizer& normalize_name);
 
   // Returns the index of the paired document on the other side, if any.
   std::optional<std::size_t> counterpart_document(Side side, std::size_t document_index) const;
@@ -50,15 +61,23 @@ class KeyMatching {
   std::optional<std::string> counterpart_key(Side side, std::size_t document_index, std::string_view key) const;
   // Returns the value at counterpart_key(), or null if there is none.
   const FlatKeyValue* counterpart_value(Side side, std::size_t document_index, std::string_view key) const;
+  // Like the function above, where `item` is the last of enclosing_items().
+  const FlatKeyValue* counterpart_value(Side side, std::size_t document_index, const ListItem& item,
+                                        std::string_view key) const;
   // Returns the document, then the list items on the path to `key`, inclusive. Stops after the first unpaired one.
-  std::vector<const ListItem*> enclosing_items(Side side, std::size_t document_index, std::string_view key) const;
+  ListItems enclosing_items(Side side, std::size_t document_index, std::string_view key) const;
 
  private:
   class Builder;
   struct Document {
-    std::unordered_map<std::string_view, ListItem> items;
-    std::unordered_map<std::string_view, const FlatKeyValue*> values;
+    KeyIndex keys, empty_maps;
+    ListItem itself{};
+    boost::unordered_flat_map<std::string_view, std::vector<ListItem>> lists{};  // by their keys
   };
+
+  KeyMatching() = default;
+
+  mutable std::string translated_key_;              // a buffer
   std::array<std::vector<Document>, 2> documents_;  // by side
 };
 

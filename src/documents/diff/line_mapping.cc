@@ -23,8 +23,7 @@ namespace {
 struct KeyedLines {
   using Key = std::pair<std::size_t, std::string>;  // with its document
 
-  KeyedLines(ConfigFormat format, std::string_view content)
-      : documents(flatten_config_with_lines(format, content).value_or(FlatDocuments())) {
+  KeyedLines(ConfigFormat format, std::string_view content) {
     lines = split(content, '\n');
     keys.resize(lines.size() + 1);
     if (!can_flatten(format)) {
@@ -32,7 +31,8 @@ struct KeyedLines {
       return;
     }
     const Result<Document> document = parse_document(format, content);
-    if (documents.empty() || !document) return;
+    documents = document.and_then(flatten_document).value_or(FlatDocuments());
+    if (documents.empty()) return;
     const LineIndex index(content);
     for_each_key(*document, KeyWalk::written, [&](const KeyPosition& position) {
       if (position.depth != 0 && position.path.size() <= kMaxKeyLength)

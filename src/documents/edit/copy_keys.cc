@@ -1,180 +1,304 @@
 #include "documents/edit/copy_keys.h"
 
 #include <algorithm>
-#include <map>
+#include <cstdint>
+#include <iterator>
+#include <memory>
+#include <tuple>
 #include <utility>
 #include <vector>
 
-#include "base/text/text.h"
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <boost/unordered/unordered_flat_set.hpp>
+
 #include "documents/edit/key_editor.h"
 #include "documents/formats/format.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
-#include "documents/keys/key_patterns.h"
 #include "documents/keys/key_positions.h"
+#include "documents/keys/parsed_config.h"
 
 namespace cc {
 namespace {
-
-using DocumentKeyMaps = std::vector<std::map<std::string, std::string>>;
-
-Result<DocumentKeyMaps> flatten_to_maps(ConfigFormat format, std::string_view content) {
-  TRY(const FlatDocuments documents, flatten_config(format, content));
-  DocumentKeyMaps out;
-  for (const FlatDocument& document : documents) {
-    auto& keys = out.emplace_back();
-    for (const FlatKeyValue& entry : document.keys)
-      keys.emplace(entry.key, entry.value);
-  }
-  return out;
-}
-
-// Visits the key itself or, for a list, its items.
-template <class Visit>
-void for_each_key_or_item(const std::map<std::string, std::string>& keys, const std::string& key, const Visit& visit) {
-  if (const auto itself = keys.find(key); itself != keys.end()) visit(*itself);
-  const std::string items = key + "[";
-  for (auto it = keys.lower_bound(items); it != keys.end() && it->first.starts_with(items); ++it) {
-    if (find_list_index_offset(it->first, key.size()) == key.size()) visit(*it);
-  }
-}
-
-Result<DocumentKeyMaps> compute_expected_keys(ConfigFormat format, std::string_view target, std::string_view source,
-                                              std::span<const KeyCopySpec> copies) {
-  TRY(DocumentKeyMaps expected, flatten_to_maps(format, target));
-  TRY(const DocumentKeyMaps source_keys, flatten_to_maps(format, source));
-  for (const KeyCopySpec& copy : copies) {
-    if (copy.target_document_index >= expected.size()) expected.resize(copy.target_document_index + 1);
-    auto& keys = expected[copy.target_document_index];
-    std::vector<std::string> old;
-    for_each_key_or_item(keys, copy.target_key, [&](const auto& part) { old.push_back(part.first); });
-    for (const std::string& old_key : old)
-      keys.erase(old_key);
-    if (!copy.source_key || copy.source_document_index >= source_keys.size()) continue;
-    for_each_key_or_item(source_keys[copy.source_document_index], *copy.source_key, [&](const auto& part) {
-      keys.insert_or_assign(copy.target_key + part.first.substr(copy.source_key->size()), part.second);
-    });
-  }
-  return expected;
-}
 
 std::unexpected<Error> key_not_copyable_error(std::string_view key) {
   return fail(errors::KeyNotCopyable{.key = key});
 }
 
+// The keys that a document must have after the copies. It points into both texts.
+class ExpectedKeys {
+ public:
+  explicit ExpectedKeys(const KeyIndex& target) : target_(&target), count_(target.keys().size()) {
+    values_.reserve(count_);
+    for (const FlatKeyValue& entry : target.keys())
+      values_.push_back(&entry.value);
+  }
+
+  bool empty() const { return count_ == 0; }
+
+  void apply(const KeyCopySpec& copy, const KeyIndex& source) {
+    set(copy.target_key, nullptr);
+    for (const FlatKeyValue* const item : target_->find_items(copy.target_key))
+      set(item->key, nullptr);
+    if (!copy.source_key) return;
+    if (const FlatKeyValue* const itself = source.find(*copy.source_key)) set(copy.target_key, &itself->value);
+    for (const FlatKeyValue* const item : source.find_items(*copy.source_key))
+      set(copy.target_key + item->key.substr(copy.source_key->size()), &item->value);
+  }
+
+  // Returns nullopt if the keys are as expected. Otherwise it returns the first wrong one, or the first missing one.
+  std::optional<std::string_view> find_difference(const KeyIndex& actual) const {
+    std::optional<std::string_view> first;
+    const auto note = [&](std::string_view key) { first = std::min(key, first.value_or(key)); };
+    for (const FlatKeyValue& entry : actual.keys())
+      if (const std::string* const value = find(entry.key); value == nullptr || *value != entry.value) note(entry.key);
+    if (first || actual.keys().size() == count_) return first;
+    for (const FlatKeyValue& entry : target_->keys())
+      if (find(entry.key) != nullptr && actual.find(entry.key) == nullptr) note(entry.key);
+    for (const auto& [key, value] : added_)
+      if (value != nullptr && actual.find(key) == nullptr) note(key);
+    return first;
+  }
+
+ private:
+  const std::string* find(const std::string& key) const {
+    if (const FlatKeyValue* const old = target_->find(key)) return values_[target_->position_of(*old)];
+    const auto found = added_.find(key);
+    return found == added_.end() ? nullptr : found->second;
+  }
+
+  void set(const std::string& key, const std::string* value) {
+    const FlatKeyValue* const old = target_->find(key);
+    const std::string*& slot = old != nullptr ? values_[target_->position_of(*old)] : added_[key];
+    if (slot != nullptr) --count_;
+    if (value != nullptr) ++count_;
+    slot = value;
+  }
+
+  const KeyIndex* target_;
+  std::size_t count_;
+  std::vector<const std::string*> values_;  // for each key of the target; null if it is removed
+  boost::unordered_flat_map<std::string, const std::string*> added_;
+};
+
 // Rejects changes that would also change another key, because of an anchor or a merge key.
-Result<> verify_keys(ConfigFormat format, const std::string& text, DocumentKeyMaps expected) {
-  auto parsed = flatten_to_maps(format, text);
-  if (!parsed) return fail(std::move(parsed).error().with_context(errors::InvalidWithCopiedKeys{}));
-  DocumentKeyMaps& current = *parsed;
-  std::erase_if(current, [](const auto& keys) { return keys.empty(); });
-  std::erase_if(expected, [](const auto& keys) { return keys.empty(); });
-  if (current == expected) return {};
-  std::string first;
-  for (std::size_t i = 0; first.empty() && i < std::min(current.size(), expected.size()); ++i) {
-    for (const auto& [key, value] : current[i])
-      if (const auto same = expected[i].find(key);
-          first.empty() && (same == expected[i].end() || same->second != value))
-        first = key;
-    for (const auto& [key, value] : expected[i])
-      if (first.empty() && !current[i].contains(key)) first = key;
+Result<> verify_keys(const ParsedConfig& changed, const ParsedConfig& target, const ParsedConfig& source,
+                     std::span<const KeyCopySpec> copies) {
+  if (auto parsed = changed.flatten(); !parsed)
+    return fail(std::move(parsed).error().with_context(errors::InvalidWithCopiedKeys{}));
+  std::size_t count = target.documents().size();
+  for (const KeyCopySpec& copy : copies)
+    count = std::max(count, copy.target_document_index + 1);
+  std::vector<ExpectedKeys> expected;
+  expected.reserve(count);
+  for (std::size_t i = 0; i < count; ++i)
+    expected.emplace_back(target.index(i));
+  for (const KeyCopySpec& copy : copies)
+    expected[copy.target_document_index].apply(copy, source.index(copy.source_document_index));
+  // A document without keys may or may not be counted.
+  std::erase_if(expected, [](const ExpectedKeys& keys) { return keys.empty(); });
+  auto next = expected.begin();
+  for (std::size_t i = 0; i < changed.documents().size(); ++i) {
+    if (changed.documents()[i].keys.empty()) continue;
+    if (next == expected.end()) return key_not_copyable_error("");
+    if (const auto key = (next++)->find_difference(changed.index(i))) return key_not_copyable_error(*key);
   }
-  return key_not_copyable_error(first);
+  if (next != expected.end()) return key_not_copyable_error("");
+  return {};
 }
 
-// Puts `key` after the key that precedes `source_key` in its map, and creates the maps that the target lacks.
-std::optional<InsertionPoint> mirror_position(const IndexedDocument& target, std::size_t document_index,
-                                              std::string_view key, const Document& source,
-                                              const KeyLocation& source_key) {
-  InsertionPoint point;
-  const KeyLocation* child = &source_key;
-  for (;; child = child->parent) {
-    if (child->name == nullptr) return std::nullopt;
-    point.names.emplace(point.names.begin(), source.slice({child->name->offset, child->name->range.end}));
-    const std::string_view rest = std::string_view(source_key.key).substr(child->parent->key.size());
-    if (!key.ends_with(rest)) return std::nullopt;
-    point.parent = target.find(document_index, key.substr(0, key.size() - rest.size()));
-    if (point.parent != nullptr) break;
-    if (child->parent->parent == nullptr) return target.document.roots.empty() ? std::optional(point) : std::nullopt;
-  }
-  if (!point.parent->children.empty()) point.previous = point.parent->children.back();
-  for (const KeyLocation* before : child->parent->children) {
-    if (before == child) break;
-    const KeyLocation* const same =
-        target.find(document_index, point.parent->key + before->key.substr(child->parent->key.size()));
-    if (same != nullptr && same->parent == point.parent) point.previous = same;
-  }
-  return point;
-}
+struct PendingCopy {
+  const KeyCopySpec* spec = nullptr;
+  const KeyLocation* from = nullptr;  // null for a removal, and if an alias repeats the key
+};
 
-Result<std::string> copy_in_tree(const IndexedDocument& target, const IndexedDocument& source,
-                                 std::span<const KeyCopySpec> copies, const Deadline& deadline) {
-  // First replaces all values at once. Then adds and removes keys one by one, because each such change moves the
-  // other keys.
+// Collects the edits that can be made to one parsed text at once. The others are left for the next round, such as a key
+// in a map that this one creates. So the number of rounds depends on the depth of the keys, not on their number.
+class CopyRound {
+ public:
+  CopyRound(const IndexedDocument& target, const Document& source) : target_(target), source_(source) {}
+
+  // `copies` are sorted: those with a source first, in its order.
+  Result<> plan(std::span<const PendingCopy> copies) {
+    std::vector<std::pair<PendingCopy, const KeyLocation*>> removals;
+    std::vector<PendingCopy> additions;
+    for (const PendingCopy& copy : copies) {
+      const KeyLocation* const old = target_.find(copy.spec->target_document_index, copy.spec->target_key);
+      if (old != nullptr && copy.spec->source_key) {
+        TRYV(replace(copy, *old));
+      } else if (old != nullptr) {
+        removals.emplace_back(copy, old);
+        removed_.insert(old);
+      } else if (copy.from != nullptr) {  // Otherwise the caller checks that an alias repeats it in the result too.
+        additions.push_back(copy);
+      }
+    }
+    const std::size_t replacement_count = edits.size();
+    for (const PendingCopy& copy : additions)
+      TRYV(add(copy));
+    // Removals wait, because they take away the neighbors of new keys, and the maps that these would have kept alive.
+    const bool has_added = edits.size() != replacement_count;
+    std::vector<const KeyLocation*> erased;
+    for (const auto& [copy, old] : removals) {
+      if (old->parent == nullptr) return key_not_copyable_error(copy.spec->target_key);
+      if (has_added || is_inside(old, replaced_)) {
+        deferred.push_back(copy);
+      } else {
+        erased.push_back(old);
+      }
+    }
+    std::ranges::move(*erase_keys(target_.document, erased), std::back_inserter(edits));
+    return {};
+  }
+
   std::vector<TextEdit> edits;
-  std::vector<const KeyCopySpec*> others;
-  for (const KeyCopySpec& copy : copies) {
-    const KeyLocation* const old = target.find(copy.target_document_index, copy.target_key);
-    if (old == nullptr || !copy.source_key) {
-      others.push_back(&copy);
-      continue;
-    }
-    const KeyLocation* const from = source.find(copy.source_document_index, *copy.source_key);
-    auto edit =
-        from == nullptr ? std::nullopt : replace_value(target.document, *old, extract_literal(source.document, *from));
-    if (!edit) return key_not_copyable_error(copy.target_key);
+  std::vector<PendingCopy> deferred;
+
+ private:
+  using Locations = boost::unordered_flat_set<const KeyLocation*>;
+
+  static bool is_inside(const KeyLocation* key, const Locations& outer) {
+    while (key != nullptr && !outer.contains(key))
+      key = key->parent;
+    return key != nullptr;
+  }
+
+  Result<> replace(const PendingCopy& copy, const KeyLocation& old) {
+    auto edit = copy.from == nullptr ? std::nullopt
+                                     : replace_value(target_.document, old, extract_literal(source_, *copy.from));
+    if (!edit) return key_not_copyable_error(copy.spec->target_key);
+    if (target_.document.slice(edit->range) == edit->replacement) return {};
     edits.push_back(*std::move(edit));
+    replaced_.insert(&old);
+    return {};
   }
-  std::string content = apply_edits(target.document.content, std::move(edits));
-  for (const KeyCopySpec* copy : others) {
-    if (deadline.is_expired()) return fail(errors::CopyingKeysTimedOut{});
-    const auto current = IndexedDocument::parse(target.document.format, content);
-    if (!current) break;  // the caller reports it
-    std::optional<TextEdit> edit;
-    if (!copy->source_key) {
-      const KeyLocation* const old = current->find(copy->target_document_index, copy->target_key);
-      if (old == nullptr) continue;
-      edit = erase_key(current->document, *old);
-    } else if (const KeyLocation* const from = source.find(copy->source_document_index, *copy->source_key)) {
-      if (const auto point =
-              mirror_position(*current, copy->target_document_index, copy->target_key, source.document, *from))
-        edit = insert_key(current->document, *point, extract_literal(source.document, *from));
-    } else {
-      continue;  // an alias repeats it; the caller checks that it does so in the result too
+
+  // Puts the key after the one that precedes it in its map of the source, and creates the maps that the target lacks.
+  Result<> add(const PendingCopy& copy) {
+    const std::size_t document = copy.spec->target_document_index;
+    const std::string_view key = copy.spec->target_key, source_key = copy.from->key;
+    InsertionPoint point;
+    const KeyLocation* child = copy.from;
+    for (;; child = child->parent) {
+      if (child->name == nullptr) return defer_or_fail(copy);
+      point.names.emplace(point.names.begin(), source_.slice({child->name->offset, child->name->range.end}));
+      const std::string_view rest = source_key.substr(child->parent->key.size());
+      if (!key.ends_with(rest)) return key_not_copyable_error(key);
+      point.parent = target_.find(document, key.substr(0, key.size() - rest.size()));
+      if (point.parent != nullptr) break;
+      if (child->parent->parent != nullptr) continue;
+      if (target_.document.roots.empty()) break;
+      return key_not_copyable_error(key);
     }
-    if (!edit) return key_not_copyable_error(copy->target_key);
-    content = apply_edits(content, {*std::move(edit)});
+    const std::string_view new_key = key.substr(0, key.size() - (source_key.size() - child->key.size()));
+    if (is_inside(point.parent, replaced_) || is_inside(point.parent, removed_) || busy_.contains(point.parent) ||
+        !new_keys_.emplace(document, new_key).second) {
+      deferred.push_back(copy);
+      return {};
+    }
+    if (point.parent != nullptr) point.previous = find_previous(*point.parent, *child);
+    auto edit = insert_key(target_.document, point, extract_literal(source_, *copy.from));
+    if (!edit) return key_not_copyable_error(key);
+    if (!can_repeat_insertion(point, *edit)) busy_.insert(point.parent);
+    edits.push_back(*std::move(edit));
+    return {};
   }
-  return content;
+
+  // An item of a list cannot be added, but another edit may bring it.
+  Result<> defer_or_fail(const PendingCopy& copy) {
+    if (edits.empty()) return key_not_copyable_error(copy.spec->target_key);
+    deferred.push_back(copy);
+    return {};
+  }
+
+  // Returns the child of `parent` that is the closest before `key` in the source, or else the last one.
+  const KeyLocation* find_previous(const KeyLocation& parent, const KeyLocation& key) {
+    if (parent.children().empty()) return nullptr;
+    // The search ends where the last one in this map began.
+    auto& [searched, previous] = searches_[{&parent, key.parent}];
+    if (previous == nullptr)
+      std::tie(searched, previous) = std::pair(key.parent->first_child, &parent.children().back());
+    for (const KeyLocation* before = &key; before > searched;) {
+      --before;
+      const KeyLocation* const same = target_.find(
+          parent.document_index, std::string(parent.key).append(before->key.substr(key.parent->key.size())));
+      if (same == nullptr || same->parent != &parent) continue;
+      previous = same;
+      break;
+    }
+    searched = &key;
+    return previous;
+  }
+
+  using LocationPair = std::pair<const KeyLocation*, const KeyLocation*>;
+
+  const IndexedDocument& target_;
+  const Document& source_;
+  Locations replaced_, removed_;
+  Locations busy_;  // maps that can get no further key in this round
+  boost::unordered_flat_set<DocumentKey> new_keys_;
+  // For a map of the target and one of the source: the last key that find_previous() was given, and its result.
+  boost::unordered_flat_map<LocationPair, LocationPair> searches_;
+};
+
+// The result has no byte order mark.
+Result<std::string> copy_in_tree(const ParsedConfig& target, const IndexedDocument& source,
+                                 std::span<const KeyCopySpec> copies, const Deadline& deadline) {
+  std::vector<PendingCopy> pending;
+  pending.reserve(copies.size());
+  for (const KeyCopySpec& copy : copies)
+    pending.push_back({&copy, copy.source_key ? source.find(copy.source_document_index, *copy.source_key) : nullptr});
+  std::unique_ptr<ParsedConfig> intermediate;
+  for (const ParsedConfig* current = &target;; current = intermediate.get()) {
+    std::ranges::stable_sort(
+        pending, {}, [](const PendingCopy& copy) { return copy.from != nullptr ? copy.from->begin() : SIZE_MAX; });
+    CopyRound round(current->indexed(), source.document);
+    TRYV(round.plan(pending));
+    const bool is_stuck = round.deferred.size() == pending.size();
+    if (is_stuck) return key_not_copyable_error(pending.front().spec->target_key);
+    std::string content = apply_edits(current->indexed().document.content, std::move(round.edits));
+    pending = std::move(round.deferred);
+    if (pending.empty()) return content;
+    if (deadline.is_expired()) return fail(errors::CopyingKeysTimedOut{});
+    intermediate = std::make_unique<ParsedConfig>(target.format(), content);
+    if (!intermediate->validate()) return content;  // the caller reports it
+  }
 }
 
 }  // namespace
 
 Result<std::string> copy_keys(ConfigFormat format, std::string_view target, std::string_view source,
                               std::span<const KeyCopySpec> keys, const Deadline& deadline) {
-  if (keys.empty()) return std::string(target);
-  const std::string_view bom = target.starts_with(kByteOrderMark) ? kByteOrderMark : "";
-  target.remove_prefix(bom.size());
-  if (source.starts_with(kByteOrderMark)) source.remove_prefix(kByteOrderMark.size());
-  TRY(DocumentKeyMaps expected, compute_expected_keys(format, target, source, keys));
-  TRY(const IndexedDocument into, IndexedDocument::parse(format, target));
-  TRY(const IndexedDocument from, IndexedDocument::parse(format, source));
+  ParseCache cache;
+  return copy_keys(cache, *cache.get(format, target), *cache.get(format, source), keys, deadline);
+}
+
+Result<std::string> copy_keys(ParseCache& cache, const ParsedConfig& target, const ParsedConfig& source,
+                              std::span<const KeyCopySpec> keys, const Deadline& deadline) {
+  if (keys.empty()) return target.content();
+  TRYV(target.flatten());
+  TRYV(source.flatten());
   std::string changed;
-  if (is_key_value_format(format)) {
-    changed = apply_edits(target, copy_lines(into.document, from.document, keys));
+  if (is_key_value_format(target.format())) {
+    changed = apply_edits(target.document()->content, copy_lines(*target.document(), *source.document(), keys));
   } else {
-    TRY(changed, copy_in_tree(into, from, keys, deadline));
+    TRY(changed, copy_in_tree(target, source.indexed(), keys, deadline));
   }
-  TRYV(verify_keys(format, changed, std::move(expected)));
-  return std::string(bom) + changed;
+  changed.insert(0, target.byte_order_mark());
+  TRYV(verify_keys(*cache.get(target.format(), changed), target, source, keys));
+  return changed;
 }
 
 AliasTargetMap find_aliased_keys(ConfigFormat format, std::string_view content) {
+  return find_aliased_keys(ParsedConfig(format, content));
+}
+
+AliasTargetMap find_aliased_keys(const ParsedConfig& config) {
   AliasTargetMap repeated;
-  if (format != ConfigFormat::yaml || !might_have_yaml_aliases(content)) return repeated;
-  const Result<Document> document = parse_document(format, content);
+  if (config.format() != ConfigFormat::yaml || !might_have_yaml_aliases(config.content())) return repeated;
+  const Result<Document>& document = config.document();
   if (!document) return repeated;
-  std::map<const DocumentNode*, std::string> first_keys;
+  boost::unordered_flat_map<const DocumentNode*, std::string> first_keys;
   for_each_key(*document, KeyWalk::expanded, [&](const KeyPosition& position) {
     if (!position.value->children.empty()) return;
     const auto [first, is_new] = first_keys.try_emplace(&position.value->definition(), position.path);

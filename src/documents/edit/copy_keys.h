@@ -16,6 +16,9 @@
 
 namespace cc {
 
+class ParseCache;
+class ParsedConfig;
+
 // A key with the name that flatten_config() returns: "server.port". Lists are copied as a whole, without an index in
 // the name: "server.hosts".
 struct KeyCopySpec {
@@ -33,9 +36,13 @@ struct KeyCopySpec {
 // requires: the format has flat keys
 Result<std::string> copy_keys(ConfigFormat format, std::string_view target, std::string_view source,
                               std::span<const KeyCopySpec> keys, const Deadline& deadline = {});
+// Leaves the parsed result in `cache`. REQUIRES: both have the same format.
+Result<std::string> copy_keys(ParseCache& cache, const ParsedConfig& target, const ParsedConfig& source,
+                              std::span<const KeyCopySpec> keys, const Deadline& deadline = {});
 
 // Maps each (document index, key) whose value is a YAML alias to the key that it refers to.
 using AliasTargetMap = std::map<std::pair<std::size_t, std::string>, std::string>;
 AliasTargetMap find_aliased_keys(ConfigFormat format, std::string_view content);
+AliasTargetMap find_aliased_keys(const ParsedConfig& config);
 
 }  // namespace cc

@@ -6,8 +6,8 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
-#include "documents/edit/key_editor.h"
 #include "documents/formats/line_index.h"
+#include "documents/keys/key_locations.h"
 #include "documents/keys/key_positions.h"
 
 namespace cc {
@@ -41,8 +41,8 @@ std::string find_comment(const Document& document, const KeyLocation& key, std::
 }  // namespace
 
 Result<std::vector<Entry>> list_entries(ConfigFormat format, std::string_view content) {
-  TRY(const IndexedDocument indexed, IndexedDocument::parse(format, content));
-  const Document& document = indexed.document;
+  TRY(const Document document, parse_document(format, content));
+  const IndexedDocument indexed(document);
   TRY(const FlatDocuments flat, flatten_document(document));
   std::vector<Entry> entries;
   if (flat.empty()) return entries;

@@ -1,13 +1,18 @@
 #include "documents/edit/key_editor.h"
 
 #include <algorithm>
+#include <cstring>
+#include <tuple>
+#include <utility>
 
 #include <boost/json/serialize.hpp>
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
-#include "documents/keys/key_positions.h"
+#include "documents/formats/char_set.h"
 
 namespace cc {
 namespace {
@@ -15,7 +20,8 @@ namespace {
 constexpr std::string_view kEditWhitespace = " \t\r\n";
 
 std::size_t line_end(std::string_view content, std::size_t pos) {
-  return std::min(content.find_first_of("\r\n", pos), content.size());
+  static constexpr CharSet kLineEnds("\r\n");
+  return kLineEnds.find_in(content, std::min(pos, content.size()));
 }
 
 std::size_t column_of(std::string_view content, std::size_t pos) {
@@ -83,19 +89,18 @@ std::optional<std::string> inline_text(const Document& target, const Literal& li
 
 // The rest of the line from `pos`, if it has at most a comma and a comment.
 std::optional<std::string_view> find_line_tail(const Document& document, std::size_t pos) {
-  const std::string_view tail = document.slice({pos, line_end(document.content, pos)});
-  const std::string_view mark = document.format == ConfigFormat::json ? "//" : "#";
-  const std::size_t other = tail.find_first_not_of(", \t");
-  return other == std::string_view::npos || tail.substr(other).starts_with(mark) ? std::optional(tail) : std::nullopt;
+  const std::string_view content = document.content, mark = document.format == ConfigFormat::json ? "//" : "#";
+  const std::string_view other = content.substr(std::min(content.find_first_not_of(", \t", pos), content.size()));
+  if (!other.empty() && other[0] != '\r' && other[0] != '\n' && !other.starts_with(mark)) return std::nullopt;
+  return document.slice({pos, line_end(content, pos)});
 }
 
 // The new key gets the layout of its neighbor.
 std::optional<TextEdit> insert_flow_entry(const Document& target, const InsertionPoint& point, const Literal& literal) {
   const std::string_view content = target.content;
   const TextRange brackets = point.parent->value->range;
-  const std::string outer(line_indentation(content, brackets.begin));
   std::string separator = target.format == ConfigFormat::toml ? " = " : ": ";
-  std::string whitespace = target.format == ConfigFormat::json && !point.names.empty() ? "\n" + outer + "  " : "";
+  std::string whitespace = target.format == ConfigFormat::json && !point.names.empty() ? "\n" : "";
   if (const KeyLocation* const previous = point.previous) {
     const bool has_name = target.format == ConfigFormat::json && previous->name != nullptr;
     if (has_name) separator = target.slice({previous->name->range.end, previous->value->offset});
@@ -105,6 +110,8 @@ std::optional<TextEdit> insert_flow_entry(const Document& target, const Insertio
     if (whitespace.empty() && separator.size() > 1) whitespace = " ";
   }
   const bool has_lines = whitespace.starts_with('\n');
+  const std::string outer(indentation_for(whitespace, content, brackets.begin));
+  if (has_lines && point.previous == nullptr) whitespace += outer + "  ";
   const std::string step =
       has_lines && whitespace.size() > outer.size() + 1 ? whitespace.substr(outer.size() + 1) : "  ";
   std::string text = whitespace, closing, inner = has_lines ? whitespace : "";
@@ -127,7 +134,8 @@ std::optional<TextEdit> insert_flow_entry(const Document& target, const Insertio
     // A comment stays with the entry that it follows.
     const std::size_t end = point.previous->value->range.end;
     const auto tail = has_lines ? find_line_tail(target, end) : std::nullopt;
-    if (!tail || tail->find_first_of("#/") == std::string_view::npos) return TextEdit{{end, end}, "," + text};
+    if (!tail || tail->find_first_of("#/") == std::string_view::npos)
+      return TextEdit{.range = {end, end}, .replacement = "," + text, .depth = 0};
     return TextEdit{{end, end + tail->size()},
                     trim(*tail).starts_with(',') ? std::string(*tail) + text + "," : "," + std::string(*tail) + text};
   }
@@ -149,6 +157,8 @@ std::optional<TextEdit> insert_yaml_lines(const Document& target, const Insertio
     pos = last_line_of(content, *point.parent);
     column = column_of(content, point.parent->begin()) + step;
   }
+  // A list can have the column of its key.
+  const std::size_t depth = 2 * column + (point.names.empty() ? 1 : 0);
   std::string text = point.names.empty() ? spaces(column) + "-" : "";
   for (const std::string& name : point.names) {
     text += spaces(column) + name + (&name == &point.names.back() ? ":" : ":\n");
@@ -159,7 +169,18 @@ std::optional<TextEdit> insert_yaml_lines(const Document& target, const Insertio
   } else if (!literal.text->empty()) {
     text += " " + *literal.text;
   }
-  return insert_lines_after(target, pos, text + "\n");
+  return insert_lines_after(target, pos, text + "\n", depth);
+}
+
+// Returns the last key with a value up to the previous one, or else the first, or null.
+const KeyLocation* find_toml_neighbor(const InsertionPoint& point) {
+  if (point.previous == nullptr) return nullptr;
+  const auto has_value = [](const KeyLocation& key) { return key.value->style != NodeStyle::block; };
+  const std::span<const KeyLocation> keys = point.parent->children();
+  const auto before = std::span(keys.data(), point.previous + 1);
+  if (const auto last = std::find_if(before.rbegin(), before.rend(), has_value); last != before.rend()) return &*last;
+  const auto first = std::ranges::find_if(keys, has_value);
+  return first == keys.end() ? nullptr : &*first;
 }
 
 std::optional<TextEdit> insert_toml_line(const Document& target, const InsertionPoint& point, const Literal& literal) {
@@ -179,19 +200,16 @@ std::optional<TextEdit> insert_toml_line(const Document& target, const Insertion
   const std::string value = " = " + *literal.text + "\n",
                     line = fmt::format("{}{}", fmt::join(point.names, "."), value);
   if (table.parent != nullptr || point.names.size() == 1) {
+    constexpr std::size_t kBeforeNewTables = 1;
     // It goes next to another key with a value, because a line after a header would belong to that table.
-    const KeyLocation* neighbor = nullptr;
-    for (const KeyLocation* child : table.children) {
-      if (child->value->style != NodeStyle::block && (neighbor == nullptr || child->begin() <= point.previous->begin()))
-        neighbor = child;
-    }
+    const KeyLocation* const neighbor = find_toml_neighbor(point);
     if (neighbor != nullptr) {
       const std::string prefix(target.slice({line_start(content, neighbor->begin()), neighbor->begin()}));
-      return insert_lines_after(target, neighbor->value->range.end, prefix + line);
+      return insert_lines_after(target, neighbor->value->range.end, prefix + line, kBeforeNewTables);
     }
     if (table.parent == nullptr) return TextEdit{{0, 0}, line};
     if (table.name == nullptr || trim(content.substr(table.name->range.end)).starts_with(']'))
-      return insert_lines_after(target, table.begin(), line);
+      return insert_lines_after(target, table.begin(), line, kBeforeNewTables);
   }
   path.insert(path.end(), point.names.begin(), point.names.end() - 1);
   return insert_lines_after(
@@ -199,53 +217,74 @@ std::optional<TextEdit> insert_toml_line(const Document& target, const Insertion
       fmt::format("{}[{}]\n{}{}", content.empty() ? "" : "\n", fmt::join(path, "."), point.names.back(), value));
 }
 
+// Adds the edits that remove `keys`, which are siblings.
+void erase_adjacent_keys(const Document& target, std::span<const KeyLocation> keys, std::vector<TextEdit>& edits) {
+  const std::string_view content = target.content;
+  const bool is_yaml = target.format == ConfigFormat::yaml;
+  const KeyLocation &first = keys.front(), &last = keys.back();
+  const KeyLocation* const previous = &first == &first.parent->children().front() ? nullptr : &first - 1;
+  const KeyLocation* const next = &last == &last.parent->children().back() ? nullptr : &last + 1;
+  const auto begins_line = [&](const KeyLocation& key) {
+    const std::size_t before = content.substr(0, key.begin()).find_last_not_of(" \t");
+    return before == std::string_view::npos || content[before] == '\n';
+  };
+  // An entry with lines of its own takes only its own comment along.
+  const auto has_own_lines = [&](const KeyLocation& key) {
+    if (key.is_in_flow) return begins_line(key) && find_line_tail(target, key.value->range.end);
+    return !is_yaml || key.name == nullptr || begins_line(key);  // A key can follow the dash of an item.
+  };
+  const auto has_comma = [&](const KeyLocation& key) {
+    return target.format != ConfigFormat::json || trim(*find_line_tail(target, key.value->range.end)).starts_with(',');
+  };
+  const auto erase_lines = [&](std::span<const KeyLocation> whole) {
+    for (const KeyLocation& key : whole) {
+      const std::size_t end = is_yaml && !key.is_in_flow ? last_line_of(content, key) : key.value->range.end;
+      edits.push_back({{line_start(content, key.begin()), next_line_start(content, end)}, ""});
+    }
+  };
+  if (std::ranges::all_of(keys, has_own_lines)) {
+    if (std::ranges::all_of(keys, has_comma)) return erase_lines(keys);
+    // Strict JSON has no comma after the last entry.
+    const std::size_t comma = previous == nullptr ? 0 : previous->value->range.end;
+    if (next == nullptr && previous != nullptr && content[comma] == ',') {
+      edits.push_back({{comma, comma + 1}, ""});
+      return erase_lines(keys);
+    }
+  }
+  const std::size_t begin = next == nullptr && previous != nullptr ? previous->value->range.end : first.begin();
+  edits.push_back({{begin, next != nullptr ? next->begin() : last.value->range.end}, ""});
+}
+
 }  // namespace
-
-Result<IndexedDocument> IndexedDocument::parse(ConfigFormat format, std::string_view content) {
-  TRY(Document parsed, parse_document(format, content));
-  IndexedDocument indexed(std::move(parsed));
-  std::vector<KeyLocation*> open;  // by depth
-  for_each_key(indexed.document, KeyWalk::written, [&](const KeyPosition& position) {
-    open.resize(position.depth);
-    KeyLocation* const parent = open.empty() ? nullptr : open.back();
-    KeyLocation& key = indexed.keys_.emplace_back(KeyLocation{
-        .document_index = position.document_index,
-        .key = std::string(position.path),
-        .name = position.key,
-        .value = position.value,
-        .parent = parent,
-        .is_in_flow = parent != nullptr && (parent->is_in_flow || parent->value->style == NodeStyle::flow)});
-    if (parent != nullptr) parent->children.push_back(&key);
-    open.push_back(&key);
-    indexed.by_key_.insert_or_assign({key.document_index, key.key}, &key);
-  });
-  return indexed;
-}
-
-const KeyLocation* IndexedDocument::find(std::size_t document_index, std::string_view key) const {
-  const auto found = by_key_.find({document_index, key});
-  return found == by_key_.end() ? nullptr : found->second;
-}
 
 std::string apply_edits(std::string_view content, std::vector<TextEdit> edits) {
   // At the same position, insertions come first.
-  std::ranges::stable_sort(edits, {}, [](const TextEdit& edit) { return std::pair(edit.range.begin, edit.range.end); });
+  const auto order = [](const TextEdit& edit) { return std::tuple(edit.range.begin, edit.range.end, ~edit.depth); };
+  if (!std::ranges::is_sorted(edits, {}, order)) std::ranges::stable_sort(edits, {}, order);
   const bool ends_lines_with_cr = content.contains("\r\n");
   std::string out;
-  std::size_t pos = 0;
-  for (const auto& [range, replacement] : edits) {
-    if (range.begin < pos) continue;  // the caller parses and checks the result
-    out += content.substr(pos, range.begin - pos);
-    pos = range.end;
-    for (const char c : replacement) {
+  out.reserve(content.size());
+  const auto write = [&](std::string_view text) {
+    const bool has_lines = text.contains('\n');
+    for (const char c : text) {
       if (c == '\n' && ends_lines_with_cr) out += '\r';
-      if (c != '\r' || !replacement.contains('\n')) out += c;
+      if (c != '\r' || !has_lines) out += c;
     }
+  };
+  std::size_t pos = 0, separated_at = std::string_view::npos;
+  for (const TextEdit& edit : edits) {
+    if (edit.range.begin < pos) continue;  // the caller parses and checks the result
+    out += content.substr(pos, edit.range.begin - pos);
+    pos = edit.range.end;
+    if (!edit.separator.empty() && std::exchange(separated_at, pos) != pos) write(edit.separator);
+    write(edit.replacement);
   }
-  return out.append(content.substr(pos));
+  out += content.substr(pos);
+  return out;
 }
 
 std::string_view tag_before(const Document& document, const DocumentNode& value) {
+  if (value.properties == nullptr) return {};
   const std::string_view properties = document.slice({value.offset, value.range.begin});
   const std::string_view last = properties.substr(trim(properties).find_last_of(kEditWhitespace) + 1);
   return last.starts_with('!') ? last : std::string_view();
@@ -310,36 +349,37 @@ std::optional<TextEdit> insert_key(const Document& target, const InsertionPoint&
   return insert_yaml_lines(target, point, literal);
 }
 
-std::optional<TextEdit> erase_key(const Document& target, const KeyLocation& key) {
-  const std::string_view content = target.content;
-  const KeyLocation* outer = &key;
-  while (outer->name != nullptr && outer->parent->name != nullptr && outer->parent->children.size() == 1 &&
-         (outer->is_in_flow || target.format == ConfigFormat::yaml))
-    outer = outer->parent;
-  if (outer->parent == nullptr) return std::nullopt;
-  const std::vector<const KeyLocation*>& siblings = outer->parent->children;
-  const auto self = std::ranges::find(siblings, outer);
-  const std::size_t begin = outer->begin(), end = outer->value->range.end, line = line_start(content, begin);
-  const bool follows_dash = target.format == ConfigFormat::yaml && outer->name != nullptr &&
-                            line_indentation(content, begin).size() != begin - line;
-  if (!outer->is_in_flow && !follows_dash) {
-    const std::size_t last = target.format == ConfigFormat::yaml ? last_line_of(content, *outer) : end;
-    return TextEdit{{line, next_line_start(content, last)}, ""};
-  }
-  // An entry with lines of its own takes only its own comment along. Strict JSON has no comma after the last entry.
-  const auto tail = outer->is_in_flow ? find_line_tail(target, end) : std::nullopt;
-  if (tail && line_indentation(content, begin).size() == begin - line) {
-    if (target.format != ConfigFormat::json || trim(*tail).starts_with(','))
-      return TextEdit{{line, next_line_start(content, end)}, ""};
-    const std::size_t comma = self == siblings.begin() ? line : self[-1]->value->range.end;
-    if (self + 1 == siblings.end() && comma < line && content[comma] == ',')
-      return TextEdit{{comma, next_line_start(content, end)}, std::string(target.slice({comma + 1, line}))};
-  }
-  if (self + 1 != siblings.end()) return TextEdit{{begin, self[1]->begin()}, ""};
-  return TextEdit{{self == siblings.begin() ? begin : self[-1]->value->range.end, end}, ""};
+bool can_repeat_insertion(const InsertionPoint& point, const TextEdit& insertion) {
+  // The first entry in brackets has no comma, and a comment that moves can be moved only once.
+  return point.previous != nullptr && insertion.range.size() == 0;
 }
 
-TextEdit insert_lines_after(const Document& target, std::size_t pos, const std::string& lines) {
+std::optional<std::vector<TextEdit>> erase_keys(const Document& target, std::span<const KeyLocation* const> keys) {
+  boost::unordered_flat_set<const KeyLocation*> erased;
+  boost::unordered_flat_map<const KeyLocation*, std::size_t> erased_children;
+  for (const KeyLocation* key : keys) {
+    if (key->parent == nullptr) return std::nullopt;
+    while (erased.insert(key).second && ++erased_children[key->parent] == key->parent->children().size() &&
+           key->name != nullptr && key->parent->name != nullptr &&
+           (key->is_in_flow || target.format == ConfigFormat::yaml))
+      key = key->parent;
+  }
+  std::vector<TextEdit> edits;
+  for (const KeyLocation* const first : erased) {
+    const std::span<const KeyLocation> siblings = first->parent->children();
+    bool is_covered = first != siblings.data() && erased.contains(first - 1);
+    for (const KeyLocation* outer = first->parent; outer != nullptr && !is_covered; outer = outer->parent)
+      is_covered = erased.contains(outer);
+    if (is_covered) continue;
+    const KeyLocation* last = first;
+    while (last != &siblings.back() && erased.contains(last + 1))
+      ++last;
+    erase_adjacent_keys(target, {first, last + 1}, edits);
+  }
+  return edits;
+}
+
+TextEdit insert_lines_after(const Document& target, std::size_t pos, std::string lines, std::size_t depth) {
   const std::string_view before = target.content.substr(0, next_line_start(target.content, pos));
   std::string separator = before.empty() || before.ends_with('\n') ? "" : "\n";
   if (target.format == ConfigFormat::properties) {
@@ -348,11 +388,14 @@ TextEdit insert_lines_after(const Document& target, std::size_t pos, const std::
     if (last.ends_with('\n')) last.remove_suffix(last.ends_with("\r\n") ? 2 : 1);
     if ((last.size() - (last.find_last_not_of('\\') + 1)) % 2 == 1) separator += '\n';  // npos + 1 is 0
   }
-  return {{before.size(), before.size()}, separator + lines};
+  return {{before.size(), before.size()}, std::move(lines), std::move(separator), depth};
 }
 
 std::size_t line_start(std::string_view content, std::size_t pos) noexcept {
-  return content.substr(0, pos).rfind('\n') + 1;  // npos + 1 is 0
+  // Unlike rfind(), this reads many bytes at a time, which counts in a document of one line.
+  const void* const newline =
+      content.empty() ? nullptr : ::memrchr(content.data(), '\n', std::min(pos, content.size()));
+  return newline == nullptr ? 0 : static_cast<std::size_t>(static_cast<const char*>(newline) - content.data()) + 1;
 }
 
 std::size_t next_line_start(std::string_view content, std::size_t pos) noexcept {

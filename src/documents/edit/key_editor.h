@@ -3,54 +3,28 @@
 #pragma once
 
 #include <cstddef>
-#include <deque>
-#include <map>
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "documents/edit/copy_keys.h"
 #include "documents/formats/document.h"
+#include "documents/keys/key_locations.h"
 #include "documents/keys/quoted_string.h"
 
 namespace cc {
 
-// A key of a map, an item of a list, or a root, as it is written.
-struct KeyLocation {
-  std::size_t document_index = 0;
-  std::string key;                     // as named by flatten_config()
-  const DocumentNode* name = nullptr;  // null unless it is in a map
-  const DocumentNode* value = nullptr;
-  const KeyLocation* parent = nullptr;  // null for a root
-  std::vector<const KeyLocation*> children{};
-  bool is_in_flow = false;  // a collection around it has brackets
-
-  std::size_t begin() const { return (name != nullptr ? name : value)->offset; }
-};
-
-class IndexedDocument {
- public:
-  // `content` must outlive the result.
-  static Result<IndexedDocument> parse(ConfigFormat format, std::string_view content);
-
-  // Returns null if the key is not written. Of repeated keys it returns the last one, because its value is used.
-  const KeyLocation* find(std::size_t document_index, std::string_view key) const;
-
-  Document document;
-
- private:
-  explicit IndexedDocument(Document parsed) : document(std::move(parsed)) {}
-
-  std::deque<KeyLocation> keys_;
-  std::map<std::pair<std::size_t, std::string_view>, const KeyLocation*> by_key_;
-};
-
 struct TextEdit {
+  static constexpr std::size_t kInnermost = SIZE_MAX;
+
   TextRange range;
   std::string replacement;
+  // The rest is for several insertions at one position.
+  std::string separator{};         // ends the line before them, so it is written only once
+  std::size_t depth = kInnermost;  // what belongs to an inner collection comes first
 };
 // Line ends in the replacements become those of `content`.
 std::string apply_edits(std::string_view content, std::vector<TextEdit> edits);
@@ -75,12 +49,14 @@ struct InsertionPoint {
 std::optional<TextEdit> replace_value(const Document& target, const KeyLocation& key, const Literal& literal);
 std::optional<TextEdit> insert_key(const Document& target, const InsertionPoint& point, const Literal& literal);
 // Also removes maps that are empty afterwards.
-std::optional<TextEdit> erase_key(const Document& target, const KeyLocation& key);
+std::optional<std::vector<TextEdit>> erase_keys(const Document& target, std::span<const KeyLocation* const> keys);
+// Returns true if further keys can be inserted at `point` by the same call of apply_edits() as `insertion`.
+bool can_repeat_insertion(const InsertionPoint& point, const TextEdit& insertion);
 
 // Properties and env have one key per line, so this function copies all keys in one call.
 std::vector<TextEdit> copy_lines(const Document& target, const Document& source, std::span<const KeyCopySpec> keys);
 // Returns the edit that adds `lines` after the line that contains `pos`.
-TextEdit insert_lines_after(const Document& target, std::size_t pos, const std::string& lines);
+TextEdit insert_lines_after(const Document& target, std::size_t pos, std::string lines, std::size_t depth = 0);
 
 // The beginning of the line that contains `pos`, and that of the next line.
 std::size_t line_start(std::string_view content, std::size_t pos) noexcept;

@@ -1,8 +1,9 @@
 // Keys in the lines of properties and env.
 #include <algorithm>
-#include <map>
-#include <set>
 #include <utility>
+
+#include <boost/container/small_vector.hpp>
+#include <boost/unordered/unordered_flat_map.hpp>
 
 #include "documents/edit/key_editor.h"
 #include "documents/keys/key_patterns.h"
@@ -20,7 +21,8 @@ struct KeyLine {
 
 class KeyLines {
  public:
-  explicit KeyLines(const Document& document) {
+  explicit KeyLines(const Document& document) : by_key_(document.flat_key_count) {
+    lines.reserve(document.flat_key_count);
     for (std::size_t i = 0; i < document.roots.size(); ++i) {
       for (const ChildNode& child : document.roots[i]->children) {
         if (lines.empty() || lines.back().range().begin != child.key->offset) lines.push_back({i, {&child, 1}});
@@ -35,7 +37,8 @@ class KeyLines {
   // The indexes of the lines of a key, or of the items of a list, in their order.
   std::span<const std::size_t> find(std::size_t document, std::string_view key) const {
     const auto found = by_key_.find({document, key});
-    return found == by_key_.end() ? std::span<const std::size_t>() : found->second;
+    return found == by_key_.end() ? std::span<const std::size_t>()
+                                  : std::span(found->second.data(), found->second.size());
   }
 
   // Returns the line that gives the key its value, or null for a list or a missing key.
@@ -51,11 +54,11 @@ class KeyLines {
 
  private:
   void index(std::size_t document, std::string_view key) {
-    std::vector<std::size_t>& indexes = by_key_[{document, key}];
+    auto& indexes = by_key_[{document, key}];
     if (indexes.empty() || indexes.back() != lines.size() - 1) indexes.push_back(lines.size() - 1);
   }
 
-  std::map<std::pair<std::size_t, std::string_view>, std::vector<std::size_t>> by_key_;
+  boost::unordered_flat_map<DocumentKey, boost::container::small_vector<std::size_t, 1>> by_key_;
 };
 
 // Returns the lines to write into the target text for one key.
@@ -75,25 +78,48 @@ std::string format_copied_lines(const Document& source, const KeyLines& lines, c
   return out;
 }
 
-// A position on the line that precedes the key in the source, or on the last line of the document.
-std::size_t find_preceding_line(const KeyLines& target, const KeyLines& source, const KeyCopySpec& copy) {
-  const auto copied = source.find(copy.source_document_index, *copy.source_key);
-  for (std::size_t at = copied.empty() ? 0 : copied.front(); at-- > 0;) {
-    if (source.lines[at].document != copy.source_document_index) break;
-    const auto same = target.find(copy.target_document_index, source.lines[at].keys.front().key->text);
-    if (!same.empty()) return target.lines[same.back()].range().end;
+// Finds the places of new keys. Many of them can follow one line, so it remembers where each search has ended.
+class PrecedingLineFinder {
+ public:
+  PrecedingLineFinder(const KeyLines& target, const KeyLines& source) : target_(target), source_(source) {}
+
+  // Returns a position on the line that precedes the key in the source, or on the last line of the document.
+  std::size_t find(const KeyCopySpec& copy) {
+    const auto copied = source_.find(copy.source_document_index, *copy.source_key);
+    const std::size_t start = copied.empty() ? 0 : copied.front(), document = copy.target_document_index;
+    std::optional<std::size_t> position;
+    std::size_t at = start;
+    for (; !position && at > 0 && source_.lines[at - 1].document == copy.source_document_index; --at) {
+      if (const auto known = known_.find({document, at}); known != known_.end()) {
+        position = known->second;
+      } else if (const auto same = target_.find(document, source_.lines[at - 1].keys.front().key->text);
+                 !same.empty()) {
+        position = target_.lines[same.back()].range().end;
+      }
+    }
+    if (!position) position = find_last_line(document);
+    while (at < start)
+      known_.try_emplace({document, ++at}, *position);
+    return *position;
   }
-  const auto last =
-      std::ranges::find(target.lines.rbegin(), target.lines.rend(), copy.target_document_index, &KeyLine::document);
-  return last == target.lines.rend() ? std::string_view::npos : last->range().end;
-}
+
+ private:
+  std::size_t find_last_line(std::size_t document) const {
+    const auto lines = std::ranges::equal_range(target_.lines, document, {}, &KeyLine::document);
+    return lines.empty() ? std::string_view::npos : lines.back().range().end;
+  }
+
+  const KeyLines &target_, &source_;
+  // By document of the target and line of the source.
+  boost::unordered_flat_map<std::pair<std::size_t, std::size_t>, std::size_t> known_;
+};
 
 }  // namespace
 
 std::vector<TextEdit> copy_lines(const Document& target, const Document& source, std::span<const KeyCopySpec> keys) {
   const KeyLines target_lines(target), source_lines(source);
   std::vector<TextEdit> edits;
-  std::set<std::size_t> insertions;
+  PrecedingLineFinder preceding_lines(target_lines, source_lines);
   for (const KeyCopySpec& copy : keys) {
     const auto existing = target_lines.find(copy.target_document_index, copy.target_key);
     const ChildNode* const old = target_lines.find_single(copy.target_document_index, copy.target_key);
@@ -106,10 +132,8 @@ std::vector<TextEdit> copy_lines(const Document& target, const Document& source,
     }
     std::string lines = copy.source_key ? format_copied_lines(source, source_lines, copy) : "";
     if (existing.empty() && !lines.empty()) {
-      TextEdit edit = insert_lines_after(target, find_preceding_line(target_lines, source_lines, copy), lines);
-      // Only the first insertion has to end the line before it.
-      if (!insertions.insert(edit.range.begin).second) edit.replacement = lines;
-      edits.push_back(std::move(edit));
+      edits.push_back(insert_lines_after(target, preceding_lines.find(copy), std::move(lines)));
+      continue;
     }
     for (const std::size_t at : existing) {
       const TextRange range = target_lines.lines[at].range();

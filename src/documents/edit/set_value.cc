@@ -1,11 +1,13 @@
 #include "documents/edit/set_value.h"
 
 #include <algorithm>
-#include <map>
 #include <ranges>
 #include <utility>
 #include <vector>
 
+#include <boost/container/small_vector.hpp>
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -19,21 +21,39 @@
 #include "documents/keys/key_patterns.h"
 #include "documents/keys/key_positions.h"
 #include "documents/keys/nested_keys.h"
+#include "documents/keys/parsed_config.h"
 #include "documents/keys/properties_text.h"
 
 namespace cc {
 namespace {
 
 // The scalars and empty collections that a program gets, by document and key.
-using Leaves = std::map<std::pair<std::size_t, std::string>, const DocumentNode*>;
+class Leaves {
+ public:
+  explicit Leaves(const Document& document) : nodes(document.flat_key_count) {
+    for_each_key(document, KeyWalk::expanded, [&](const KeyPosition& position) {
+      if (position.value->children.empty() && !position.path.empty())
+        nodes[{position.document_index, names_.copy(position.path)}] = position.value;
+    });
+  }
 
-Leaves collect_leaves(const Document& document) {
-  Leaves leaves;
-  for_each_key(document, KeyWalk::expanded, [&](const KeyPosition& position) {
-    if (position.value->children.empty() && !position.path.empty())
-      leaves.insert_or_assign({position.document_index, std::string(position.path)}, position.value);
-  });
-  return leaves;
+  const DocumentNode* find(const DocumentKey& key) const {
+    const auto found = nodes.find(key);
+    return found == nodes.end() ? nullptr : found->second;
+  }
+
+  boost::unordered_flat_map<DocumentKey, const DocumentNode*> nodes;
+
+ private:
+  NodeArena names_;
+};
+
+// Returns true if `test` is true for the key or for a collection around it: "", "a", "a.b" and "a.b[0]" for the last.
+template <class Test>
+bool any_enclosing_key(std::string_view key, const Test& test) {
+  for (std::size_t end = 0; end < key.size(); ++end)
+    if ((end == 0 || key[end] == '.' || key[end] == '[') && test(key.substr(0, end))) return true;
+  return test(key);
 }
 
 // A way to write a value, with what it must be read as.
@@ -144,9 +164,24 @@ std::string format_key_name(ConfigFormat format, std::string_view name) {
   return is_bare ? std::string(name) : quote_string(name);
 }
 
+// Knows which maps write several names as one, as in `server.port: 80`.
+class DottedNames {
+ public:
+  // `prefix` is a name with its dot.
+  bool has(const KeyLocation& map, std::string_view prefix) {
+    const auto [prefixes, is_new] = by_map_.try_emplace(&map);
+    for (const KeyLocation& key : is_new ? map.children() : std::span<const KeyLocation>())
+      if (key.name != nullptr) prefixes->second.insert(key.name->text.substr(0, key.name->text.find('.') + 1));
+    return prefixes->second.contains(prefix);
+  }
+
+ private:
+  boost::unordered_flat_map<const KeyLocation*, boost::unordered_flat_set<std::string_view>> by_map_;
+};
+
 // Puts the key at the end of the innermost collection that exists.
 std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& indexed, std::size_t document,
-                                                   std::string_view key) {
+                                                   std::string_view key, DottedNames& dotted) {
   InsertionPoint point;
   std::string_view rest = key;
   for (std::size_t end = key.size(); point.parent == nullptr && end != 0;) {
@@ -156,15 +191,12 @@ std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& indexe
     rest = key.substr(end + (end != 0 && key[end] == '.' ? 1 : 0));
   }
   if (point.parent == nullptr && !indexed.document.roots.empty()) return std::nullopt;
-  if (point.parent != nullptr && !point.parent->children.empty()) point.previous = point.parent->children.back();
+  if (point.parent != nullptr && !point.parent->children().empty()) point.previous = &point.parent->children().back();
   const bool is_map = point.parent != nullptr && point.parent->value->kind == NodeKind::map;
   if (find_list_index_offset(rest) == 0 && point.parent != nullptr && !is_map) return point;
   // A file that writes `server.port: 80` gets `server.host` in the same way.
   const std::string_view first = rest.substr(0, rest.find('.') + 1);
-  const auto is_dotted = [&](const KeyLocation* key) {
-    return key->name != nullptr && key->name->text.starts_with(first);
-  };
-  if (!first.empty() && is_map && std::ranges::any_of(point.parent->children, is_dotted)) {
+  if (!first.empty() && is_map && dotted.has(*point.parent, first)) {
     point.names = {format_key_name(indexed.document.format, rest)};
     return point;
   }
@@ -197,14 +229,22 @@ std::optional<NestedLiteral> nest_literal(ConfigFormat format, std::string_view 
                        name + ":" + (end == path.size() ? " " + scalar : indent_lines("\n" + inner->block))};
 }
 
-std::optional<TextEdit> make_insertion(const IndexedDocument& indexed, std::size_t index, const std::string& key,
-                                       Literal literal) {
+struct ValueEdit {
+  TextEdit text;
+  // The outermost key that it writes. Further edits in there need the parsed result.
+  std::string_view scope;
+};
+
+// The result points into `key`.
+std::optional<ValueEdit> make_insertion(const IndexedDocument& indexed, std::size_t index, const std::string& key,
+                                        Literal literal, DottedNames& dotted) {
   const Document& document = indexed.document;
   if (is_key_value_format(document.format)) {
     std::string line = document.format == ConfigFormat::env ? key + "=\n" : format_property_line(key, "");
     line.insert(line.size() - 1, *literal.text);
     const bool is_last = index + 1 >= document.roots.size();
-    return insert_lines_after(document, is_last ? document.content.size() : document.roots[index]->range.end, line);
+    const std::size_t position = is_last ? document.content.size() : document.roots[index]->range.end;
+    return ValueEdit{insert_lines_after(document, position, std::move(line)), key};
   }
   // What follows the first list or item that does not exist yet becomes part of the value.
   std::size_t end = key.size();
@@ -212,16 +252,22 @@ std::optional<TextEdit> make_insertion(const IndexedDocument& indexed, std::size
     if (indexed.find(index, key.substr(0, key.find(']', bracket) + 1)) != nullptr) break;
     end = indexed.find(index, key.substr(0, bracket)) != nullptr ? key.find(']', bracket) + 1 : bracket;
   }
-  const auto point = find_insertion_point(indexed, index, key.substr(0, end));
+  const auto point = find_insertion_point(indexed, index, key.substr(0, end), dotted);
   if (!point) return std::nullopt;
-  if (end == key.size()) return insert_key(document, *point, literal);
-  const std::string_view rest = std::string_view(key).substr(end);
-  const auto nested = nest_literal(document.format, rest, *literal.text, 0);
-  if (!nested) return std::nullopt;
-  literal = {nested->flow};
-  if (document.format == ConfigFormat::yaml && rest.contains('.'))
-    literal.yaml_lines = point->names.empty() ? " " + indent_lines(nested->block) : indent_lines("\n" + nested->block);
-  return insert_key(document, *point, literal);
+  if (const std::string_view rest = std::string_view(key).substr(end); !rest.empty()) {
+    const auto nested = nest_literal(document.format, rest, *literal.text, 0);
+    if (!nested) return std::nullopt;
+    literal = {nested->flow};
+    if (document.format == ConfigFormat::yaml && rest.contains('.'))
+      literal.yaml_lines =
+          point->names.empty() ? " " + indent_lines(nested->block) : indent_lines("\n" + nested->block);
+  }
+  auto edit = insert_key(document, *point, literal);
+  if (!edit) return std::nullopt;
+  const std::size_t parent_end = point->parent == nullptr ? 0 : point->parent->key.size();
+  if (point->names.size() > 1) end = key.find('.', parent_end + 1);
+  if (!can_repeat_insertion(*point, *edit)) end = parent_end;
+  return ValueEdit{*std::move(edit), std::string_view(key).substr(0, end)};
 }
 
 bool is_read_as(const DocumentNode& node, const Candidate& candidate) {
@@ -229,47 +275,75 @@ bool is_read_as(const DocumentNode& node, const Candidate& candidate) {
          (!candidate.is_string || node.kind == NodeKind::string);
 }
 
-// Whether `changed` differs from `before` only in `key`, and in the aliases of `old`.
-bool changes_only(const Leaves& before, const Document& changed, const Leaves::key_type& key, const DocumentNode* old,
-                  const Candidate& candidate) {
-  Leaves after = collect_leaves(changed);
-  const auto written = after.extract(key);
-  if (written.empty() || !is_read_as(*written.mapped(), candidate)) return false;
-  for (const auto& [name, node] : before) {
-    if (name == key) continue;
-    const auto same = after.extract(name);
-    if (same.empty()) {
-      // An empty value or collection can become the parent of the key.
-      if (name.first != key.first || !key.second.starts_with(name.second) || !node->text.empty()) return false;
-    } else if (&node->definition() != old && (same.mapped()->text != node->text || same.mapped()->kind != node->kind)) {
+// Returns false if the format reads the literal as something else wherever it stands, as YAML does with `a: b`.
+bool is_readable(ConfigFormat format, const Candidate& candidate) {
+  if (format == ConfigFormat::json || !candidate.literal.yaml_lines.empty()) return true;
+  const std::string line = (format == ConfigFormat::yaml ? "k: " : "k=") + *candidate.literal.text + "\n";
+  const Result<Document> document = parse_document(format, line);
+  return document && is_read_as(document->root()["k"], candidate);
+}
+
+using WrittenValues = boost::unordered_flat_map<DocumentKey, Candidate>;
+using NodeSet = boost::unordered_flat_set<const DocumentNode*>;
+
+// Whether `changed` differs from `before` only in the `written` keys, and in the aliases of the `replaced` values.
+bool changes_only(const Leaves& before, const Document& changed, const WrittenValues& written,
+                  const NodeSet& replaced) {
+  const Leaves after(changed);
+  NodeSet definitions;
+  boost::unordered_flat_set<DocumentKey> parents;
+  for (const auto& [key, candidate] : written) {
+    const DocumentNode* const node = after.find(key);
+    if (node == nullptr || !is_read_as(*node, candidate)) return false;
+    definitions.insert(&node->definition());
+    any_enclosing_key(key.second, [&](std::string_view parent) {
+      parents.emplace(key.first, parent);
+      return false;
+    });
+  }
+  for (const auto& [key, node] : before.nodes) {
+    const DocumentNode* const same = after.find(key);
+    if (same == nullptr) {
+      // An empty value or collection can become the parent of a key.
+      if (!parents.contains(key) || !node->text.empty()) return false;
+    } else if ((same->text != node->text || same->kind != node->kind) && !written.contains(key) &&
+               !replaced.contains(&node->definition())) {
       return false;
     }
   }
-  return std::ranges::all_of(after | std::views::values, [&](const DocumentNode* added) {
-    return &added->definition() == &written.mapped()->definition();
+  return std::ranges::all_of(after.nodes, [&](const auto& leaf) {
+    return definitions.contains(&leaf.second->definition()) || before.find(leaf.first) != nullptr;
   });
 }
 
-// Removes a map or an item of a list. The keys of later items change, so it is the sequence of values that must stay.
-Result<std::string> remove_subtree(const Document& document, const KeyLocation& key) {
-  const auto list_values = [](const Document& from, const KeyLocation* without) {
+// Removes maps and items of lists. The keys of later items change, so it is the sequence of values that must stay.
+// REQUIRES: If a list loses its last item, that is the only key.
+std::optional<std::string> remove_subtrees(ParseCache& cache, const Document& document,
+                                           std::span<const KeyLocation* const> keys) {
+  const auto list_values = [](const Document& from, const NodeSet& without) {
     std::vector<std::string_view> values;
     std::optional<std::size_t> skipped_depth;
     for_each_key(from, KeyWalk::expanded, [&](const KeyPosition& position) {
       if (position.depth <= skipped_depth) skipped_depth.reset();
-      if (without != nullptr && position.value == without->value) skipped_depth = position.depth;
+      if (!skipped_depth && without.contains(position.value)) skipped_depth = position.depth;
       if (!skipped_depth && position.value->has_scalar_value()) values.push_back(position.value->text);
     });
     return values;
   };
-  const KeyLocation& parent = *key.parent;
-  const bool empties_list = key.name == nullptr && parent.children.size() == 1;
-  if (const auto edit = empties_list ? replace_value(document, parent, {"[]"}) : erase_key(document, key)) {
-    std::string text = apply_edits(document.content, {*edit});
-    const Result<Document> changed = parse_document(document.format, text);
-    if (changed && list_values(*changed, nullptr) == list_values(document, &key)) return text;
+  std::optional<std::vector<TextEdit>> edits;
+  if (const KeyLocation& first = *keys.front(); first.name != nullptr || first.parent->children().size() != 1) {
+    edits = erase_keys(document, keys);
+  } else if (auto edit = replace_value(document, *first.parent, {"[]"})) {
+    edits.emplace().push_back(*std::move(edit));
   }
-  return fail(errors::KeyNotChangeableAlone{.key = key.key});
+  if (!edits) return std::nullopt;
+  const ParsedConfigPtr changed = cache.get(document.format, apply_edits(document.content, *std::move(edits)));
+  NodeSet removed;
+  for (const KeyLocation* const key : keys)
+    removed.insert(key->value);
+  if (!changed->document() || list_values(*changed->document(), {}) != list_values(document, removed))
+    return std::nullopt;
+  return changed->content();
 }
 
 bool has_value_already(const Document& document, const DocumentNode& old, const KeyEdit& edit) {
@@ -292,104 +366,221 @@ std::optional<TextEdit> make_replacement(const Document& document, const KeyLoca
   return edit;
 }
 
-Result<std::string> write_value(const IndexedDocument& indexed, std::size_t index, const KeyEdit& edit) {
-  const Document& document = indexed.document;
-  const Leaves leaves = collect_leaves(document);
-  const Leaves::key_type key{index, edit.key};
-  const KeyLocation* const location = indexed.find(index, edit.key);
-  const auto leaf = leaves.find(key);
-  const DocumentNode* const old = leaf != leaves.end() ? leaf->second : nullptr;
-  if (location != nullptr ? location->value->is_collection() : old != nullptr && old->is_collection())
-    return fail(errors::KeyNotChangeableAlone{.key = edit.key});
-  if (old != nullptr && has_value_already(document, *old, edit)) return std::string(document.content);
-  for (const Candidate& candidate : make_candidates(document, old, edit)) {
-    // A key that a merge key brings is overridden by a new one.
-    const auto text_edit = location != nullptr ? make_replacement(document, *location, old, candidate.literal)
-                                               : make_insertion(indexed, index, edit.key, candidate.literal);
-    if (!text_edit) continue;
-    std::string text = apply_edits(document.content, {*text_edit});
-    const Result<Document> changed = parse_document(document.format, text);
-    if (changed && changes_only(leaves, *changed, key, location != nullptr ? old : nullptr, candidate)) return text;
-  }
-  if (old == nullptr) return fail(errors::KeyNotAddable{.key = edit.key});
-  return fail(errors::KeyNotChangeableAlone{.key = edit.key});
-}
+using PendingEdits = std::vector<const KeyEdit*>;
 
-// Returns the index of the only document that has the key as a scalar of its own, if the edit gives it a value.
-std::optional<std::size_t> find_replaceable(const IndexedDocument& indexed, const Leaves& leaves, const KeyEdit& edit) {
-  std::optional<std::size_t> found;
-  for (std::size_t i = 0; edit.value && i < indexed.document.roots.size(); ++i) {
-    const KeyLocation* const location = indexed.find(i, edit.key);
-    const auto leaf = leaves.find({i, edit.key});
-    if (edit.document_index.value_or(i) != i || (location == nullptr && leaf == leaves.end())) continue;
-    if (found || location == nullptr || leaf == leaves.end() || leaf->second != location->value ||
-        location->value->is_collection() || location->value->alias_target != nullptr)
-      return std::nullopt;
-    found = i;
-  }
-  return found;
-}
-
-struct Replacements {
-  std::size_t count = 0;
-  std::optional<std::string> text{};  // It is unset if they need to be made one by one, as for a value with aliases.
-};
-// Makes the first edits together, as far as they replace different scalars, and only if those are several.
-Replacements replace_together(const IndexedDocument& indexed, std::span<const KeyEdit> edits) {
-  const Document& document = indexed.document;
-  const Leaves before = collect_leaves(document);
-  std::map<Leaves::key_type, Candidate> written;
-  std::vector<TextEdit> text_edits;
-  std::size_t count = 0;
-  for (const KeyEdit& edit : edits) {
-    const auto index = find_replaceable(indexed, before, edit);
-    if (!index || written.contains({*index, edit.key})) break;
-    const KeyLocation& location = *indexed.find(*index, edit.key);
-    if (!has_value_already(document, *location.value, edit)) {
-      Candidate best = std::move(make_candidates(document, location.value, edit).front());
-      auto text_edit = make_replacement(document, location, location.value, best.literal);
-      if (!text_edit) break;
-      text_edits.push_back(*std::move(text_edit));
-      written.emplace(std::pair(*index, edit.key), std::move(best));
-    }
-    ++count;
-  }
-  if (count < 2) return {.count = 1};
-  std::string text = apply_edits(document.content, std::move(text_edits));
-  const Result<Document> changed = parse_document(document.format, text);
-  const auto is_expected = [&](const Leaves::value_type& old, const Leaves::value_type& now) {
-    if (old.first != now.first) return false;
-    const auto candidate = written.find(old.first);
-    if (candidate != written.end()) return is_read_as(*now.second, candidate->second);
-    return now.second->text == old.second->text && now.second->kind == old.second->kind;
-  };
-  if (!changed || !std::ranges::equal(before, collect_leaves(*changed), is_expected)) return {.count = count};
-  return {.count = count, .text = std::move(text)};
-}
-
-// Returns the document to edit.
-Result<std::size_t> select_document(const IndexedDocument& indexed, const KeyEdit& edit) {
-  TRY(const FlatDocuments documents, flatten_document(indexed.document));
-  std::vector<std::size_t> matches;
-  for (std::size_t i = 0; i < documents.size(); ++i) {
-    const auto has_key = [&](const FlatKeyValue& entry) {
-      return entry.key == edit.key || (!edit.value && entry.key.starts_with(edit.key) &&
-                                       find_list_index_offset(entry.key, edit.key.size()) == edit.key.size());
+// Makes edits to one parsed text, as many at once as do not depend on each other. A round always makes the first of
+// the pending edits, or fails with its error.
+class EditRound {
+ public:
+  // `config` is valid and has no byte order mark.
+  EditRound(ParseCache& cache, const ParsedConfig& config, const PendingEdits& pending)
+      : cache_(cache), config_(config), indexed_(config.indexed()), document_(indexed_.document), leaves_(document_) {
+    for (const KeyEdit* const edit : pending)
+      owners_.try_emplace(edit->key);
+    const auto note = [&](std::size_t document, std::string_view key) {
+      const auto found = key.empty() ? owners_.end() : owners_.find(key);
+      if (found != owners_.end()) found->second.push_back(document);
     };
-    if (edit.document_index.value_or(i) == i &&
-        (std::ranges::any_of(documents[i].keys, has_key) || std::ranges::any_of(documents[i].empty_maps, has_key) ||
-         (!edit.key.empty() && indexed.find(i, edit.key) != nullptr)))
-      matches.push_back(i);
+    for_each_key(document_, KeyWalk::written, [&](const KeyPosition& at) { note(at.document_index, at.path); });
+    for (const auto& [key, node] : leaves_.nodes)
+      if (indexed_.find(key.first, key.second) == nullptr) note(key.first, key.second);
+    for (auto& [key, documents] : owners_)
+      documents.erase(std::unique(documents.begin(), documents.end()), documents.end());
   }
-  if (matches.size() > 1) return fail(errors::KeyInSeveralDocuments{.key = edit.key});
-  if (!matches.empty()) return matches.front();
-  if (!edit.value || !edit.add_if_missing) return fail(errors::KeyNotInDocument{.key = edit.key});
-  if (edit.key.empty()) return fail(errors::KeyNotAddable{.key = edit.key});
-  if (edit.document_index) return *edit.document_index;
-  const auto main = std::ranges::find_if(
-      documents, [](const FlatDocument& document) { return document.profile_expressions.empty(); });
-  return main == documents.end() ? 0 : static_cast<std::size_t>(main - documents.begin());
-}
+
+  // Returns the new text, and takes the edits that it has out of `pending`.
+  Result<std::string> run(PendingEdits& pending) {
+    const KeyEdit& first = *pending.front();
+    TRY(const std::size_t index, select_document(first));
+    // If edits fail together, one of them fails alone or needs another notation.
+    for (std::size_t count = pending.size(); count > 1; count /= 2) {
+      Batch batch = first.value ? write_values(std::span(pending).first(count))
+                                : remove_keys(std::span(pending).first(count), is_subtree(index, first));
+      count = batch.examined;
+      if (!batch.text) continue;
+      batch.deferred.insert(batch.deferred.end(), pending.begin() + static_cast<std::ptrdiff_t>(count), pending.end());
+      pending = std::move(batch.deferred);
+      return *std::move(batch.text);
+    }
+    TRY(std::string text, first.value ? write_value(index, first) : remove_key(index, first));
+    pending.erase(pending.begin());
+    return text;
+  }
+
+ private:
+  struct Batch {
+    std::size_t examined = 0;           // the number of edits that it has made or deferred
+    PendingEdits deferred{};            // They are inside a collection that another one creates.
+    std::optional<std::string> text{};  // It is unset if the result is not as expected, or for a single edit.
+  };
+
+  // Returns the document to edit.
+  Result<std::size_t> select_document(const KeyEdit& edit) {
+    const auto is_chosen = [&](std::size_t document) { return edit.document_index.value_or(document) == document; };
+    std::vector<std::size_t> matches;
+    std::ranges::copy_if(owners_.at(edit.key), std::back_inserter(matches), is_chosen);
+    // A list has no key of its own in properties, or if an alias repeats it.
+    for (std::size_t i = 0; !edit.value && i < config_.documents().size(); ++i)
+      if (is_chosen(i) && std::ranges::count(matches, i) == 0 && !config_.index(i).find_items(edit.key).empty())
+        matches.push_back(i);
+    if (matches.size() > 1) return fail(errors::KeyInSeveralDocuments{.key = edit.key});
+    if (!matches.empty()) return matches.front();
+    if (!edit.value || !edit.add_if_missing) return fail(errors::KeyNotInDocument{.key = edit.key});
+    if (edit.key.empty()) return fail(errors::KeyNotAddable{.key = edit.key});
+    if (edit.document_index) return *edit.document_index;
+    if (document_.roots.size() < 2) return 0;
+    const FlatDocuments& documents = config_.documents();
+    const auto main = std::ranges::find_if(
+        documents, [](const FlatDocument& document) { return document.profile_expressions.empty(); });
+    return main == documents.end() ? 0 : static_cast<std::size_t>(main - documents.begin());
+  }
+
+  bool is_collection(const DocumentKey& key) const {
+    const KeyLocation* const location = indexed_.find(key.first, key.second);
+    const DocumentNode* const value = location != nullptr ? location->value : leaves_.find(key);
+    return value != nullptr && value->is_collection();
+  }
+
+  std::optional<ValueEdit> make_edit(std::size_t index, const KeyEdit& edit, const Literal& literal) {
+    const KeyLocation* const location = indexed_.find(index, edit.key);
+    // A key that a merge key brings is overridden by a new one.
+    if (location == nullptr) return make_insertion(indexed_, index, edit.key, literal, dotted_names_);
+    auto text = make_replacement(document_, *location, leaves_.find({index, edit.key}), literal);
+    return text ? std::optional(ValueEdit{*std::move(text), edit.key}) : std::nullopt;
+  }
+
+  std::optional<std::string> apply_and_verify(std::vector<TextEdit> edits, const WrittenValues& written) {
+    NodeSet replaced;
+    for (const auto& [key, candidate] : written)
+      if (indexed_.find(key.first, key.second) != nullptr) replaced.insert(leaves_.find(key));
+    const ParsedConfigPtr changed = cache_.get(document_.format, apply_edits(document_.content, std::move(edits)));
+    if (!changed->document() || !changes_only(leaves_, *changed->document(), written, replaced)) return std::nullopt;
+    return changed->content();
+  }
+
+  Result<std::string> write_value(std::size_t index, const KeyEdit& edit) {
+    const DocumentKey key{index, edit.key};
+    const DocumentNode* const old = leaves_.find(key);
+    if (is_collection(key)) return fail(errors::KeyNotChangeableAlone{.key = edit.key});
+    if (old != nullptr && has_value_already(document_, *old, edit)) return config_.content();
+    for (const Candidate& candidate : make_candidates(document_, old, edit)) {
+      const auto made = make_edit(index, edit, candidate.literal);
+      if (auto text = made ? apply_and_verify({made->text}, {{key, candidate}}) : std::nullopt) return *std::move(text);
+    }
+    if (old == nullptr) return fail(errors::KeyNotAddable{.key = edit.key});
+    return fail(errors::KeyNotChangeableAlone{.key = edit.key});
+  }
+
+  // Gives each value its best notation.
+  Batch write_values(std::span<const KeyEdit* const> edits) {
+    Batch batch;
+    std::vector<TextEdit> text_edits;
+    WrittenValues written;
+    NodeSet replaced;
+    boost::unordered_flat_set<DocumentKey> scopes;
+    for (; batch.examined < edits.size() && edits[batch.examined]->value; ++batch.examined) {
+      const KeyEdit& edit = *edits[batch.examined];
+      const auto index = select_document(edit);
+      if (!index) break;
+      const DocumentKey key{*index, edit.key};
+      if (written.contains(key)) break;
+      // In properties and env, a dot is only a part of the name.
+      if (!is_key_value_format(document_.format) &&
+          any_enclosing_key(edit.key, [&](std::string_view outer) { return scopes.contains({*index, outer}); })) {
+        batch.deferred.push_back(&edit);
+        continue;
+      }
+      const DocumentNode* const old = leaves_.find(key);
+      if (is_collection(key) || (old != nullptr && replaced.contains(&old->definition()))) break;
+      if (old != nullptr && has_value_already(document_, *old, edit)) continue;
+      std::vector<Candidate> candidates = make_candidates(document_, old, edit);
+      const auto best = std::find_if(candidates.begin(), candidates.end() - 1,
+                                     [&](const Candidate& each) { return is_readable(document_.format, each); });
+      auto made = make_edit(*index, edit, best->literal);
+      if (!made) break;
+      text_edits.push_back(std::move(made->text));
+      scopes.emplace(*index, made->scope);
+      written.emplace(key, std::move(*best));
+      if (indexed_.find(*index, edit.key) != nullptr) replaced.insert(old);
+    }
+    if (batch.examined > batch.deferred.size() + 1) {
+      batch.text = apply_and_verify(std::move(text_edits), written);
+    } else {
+      batch.examined = 1;
+    }
+    return batch;
+  }
+
+  // Whether the key is a map or an item of a list.
+  bool is_subtree(std::size_t index, const KeyEdit& edit) const {
+    const KeyLocation* const key = indexed_.find(index, edit.key);
+    return key != nullptr && key->parent != nullptr && !is_key_value_format(document_.format) &&
+           (key->name == nullptr || key->value->kind == NodeKind::map);
+  }
+
+  std::optional<std::string> remove_values(std::span<const KeyCopySpec> keys) {
+    Result<std::string> text = copy_keys(cache_, config_, config_, keys);
+    return text ? std::optional(*std::move(text)) : std::nullopt;
+  }
+
+  Result<std::string> remove_key(std::size_t index, const KeyEdit& edit) {
+    const KeyLocation* const key = indexed_.find(index, edit.key);
+    const KeyCopySpec removed{.target_document_index = index, .target_key = edit.key, .source_key = std::nullopt};
+    auto text = is_subtree(index, edit) ? remove_subtrees(cache_, document_, {&key, 1}) : remove_values({&removed, 1});
+    if (!text) return fail(errors::KeyNotChangeableAlone{.key = edit.key});
+    return *std::move(text);
+  }
+
+  // Removes either subtrees or other keys, because their results are checked in different ways.
+  Batch remove_keys(std::span<const KeyEdit* const> edits, bool are_subtrees) {
+    std::vector<const KeyLocation*> subtrees;
+    std::vector<KeyCopySpec> values;
+    boost::unordered_flat_set<DocumentKey> removed;
+    boost::unordered_flat_map<DocumentKey, std::vector<const KeyLocation*>> remaining_items;  // of the shortened lists
+    Batch batch;
+    for (; batch.examined < edits.size() && !edits[batch.examined]->value; ++batch.examined) {
+      const KeyEdit& edit = *edits[batch.examined];
+      const auto index = select_document(edit);
+      if (!index || is_subtree(*index, edit) != are_subtrees) break;
+      const KeyLocation* key = indexed_.find(*index, edit.key);
+      const bool is_item = are_subtrees && key->name == nullptr;
+      const auto has_changed = [&](std::string_view outer) {
+        return removed.contains({*index, outer}) ||
+               (remaining_items.contains({*index, outer}) && !(is_item && outer == key->parent->key));
+      };
+      if (any_enclosing_key(edit.key, has_changed)) break;
+      if (is_item) {
+        // The later items have moved up.
+        const auto [list, is_new] = remaining_items.try_emplace({*index, key->parent->key});
+        std::vector<const KeyLocation*>& items = list->second;
+        for (const KeyLocation& item : is_new ? key->parent->children() : std::span<const KeyLocation>())
+          items.push_back(&item);
+        const std::ptrdiff_t position = key - key->parent->first_child;
+        if (items.size() == 1 || position >= std::ssize(items)) break;
+        key = items[static_cast<std::size_t>(position)];
+        items.erase(items.begin() + position);
+      } else {
+        removed.emplace(*index, edit.key);
+      }
+      // Whether an anchor can be removed depends on the order.
+      if (key != nullptr && key->value->properties != nullptr && key->value->alias_target == nullptr) break;
+      subtrees.push_back(key);
+      values.push_back({.target_document_index = *index, .target_key = edit.key, .source_key = std::nullopt});
+    }
+    if (batch.examined > 1)
+      batch.text = are_subtrees ? remove_subtrees(cache_, document_, subtrees) : remove_values(values);
+    return batch;
+  }
+
+  ParseCache& cache_;
+  const ParsedConfig& config_;
+  const IndexedDocument& indexed_;
+  const Document& document_;
+  const Leaves leaves_;
+  // For the keys of the edits, the documents that have them.
+  boost::unordered_flat_map<std::string_view, boost::container::small_vector<std::size_t, 1>> owners_;
+  DottedNames dotted_names_;
+};
 
 // Returns the notation of a list like `old`.
 Result<std::string> format_list(const KeyLocation& old, std::string_view value) {
@@ -421,20 +612,6 @@ std::optional<std::string> transform_env_value(std::string_view literal, const S
   return parts.size() == 1 ? format_env_value(parts.front().text) : quoted + '"';
 }
 
-Result<std::string> edit_parsed(const IndexedDocument& indexed, const KeyEdit& edit) {
-  const Document& document = indexed.document;
-  TRY(const std::size_t index, select_document(indexed, edit));
-  if (edit.value) return write_value(indexed, index, edit);
-  if (const KeyLocation* const key = indexed.find(index, edit.key);
-      key != nullptr && key->parent != nullptr && !is_key_value_format(document.format) &&
-      (key->name == nullptr || key->value->kind == NodeKind::map))
-    return remove_subtree(document, *key);
-  const KeyCopySpec removed{.target_document_index = index, .target_key = edit.key, .source_key = std::nullopt};
-  auto changed = copy_keys(document.format, document.content, document.content, {&removed, 1});
-  if (!changed) return fail(errors::KeyNotChangeableAlone{.key = edit.key});
-  return changed;
-}
-
 }  // namespace
 
 Result<std::string> edit_keys(ConfigFormat format, std::string_view content, std::span<const KeyEdit> edits,
@@ -444,20 +621,18 @@ Result<std::string> edit_keys(ConfigFormat format, std::string_view content, std
   if (!can_flatten(format)) return fail(errors::FormatHasNoKeysToSet{.format = to_string(format)});
   const std::string bom(content.starts_with(kByteOrderMark) ? kByteOrderMark : "");
   std::string text(content.substr(bom.size()));
-  for (std::size_t next = 0, one_by_one_until = 0; next < edits.size();) {
-    failed = next;
+  PendingEdits pending;
+  for (const KeyEdit& edit : edits)
+    pending.push_back(&edit);
+  // A round has parsed its result to check it. Only that text is needed again.
+  for (ParsedConfigPtr config; !pending.empty();) {
+    failed = static_cast<std::size_t>(pending.front() - edits.data());
     if (format == ConfigFormat::json && text.empty()) text = "{}\n";
-    TRY(const IndexedDocument indexed, IndexedDocument::parse(format, text));
-    if (next >= one_by_one_until && next + 1 < edits.size()) {
-      Replacements together = replace_together(indexed, edits.subspan(next));
-      one_by_one_until = next + together.count;
-      if (together.text) {
-        text = *std::move(together.text);
-        next += together.count;
-        continue;
-      }
-    }
-    TRY(text, edit_parsed(indexed, edits[next++]));
+    if (!config) config = std::make_shared<const ParsedConfig>(format, text);
+    TRYV(config->validate());
+    ParseCache cache;
+    TRY(text, EditRound(cache, *config, pending).run(pending));
+    if (text != config->content()) config = cache.get(format, text);
   }
   return bom + text;
 }
@@ -469,7 +644,8 @@ Result<std::string> edit_key(ConfigFormat format, std::string_view content, cons
 
 Result<std::string> set_document_value(ConfigFormat format, std::string_view content, std::size_t document_index,
                                        const std::string& key, std::string_view value) {
-  TRY(const IndexedDocument indexed, IndexedDocument::parse(format, content));
+  TRY(const Document document, parse_document(format, content));
+  const IndexedDocument indexed(document);
   const KeyLocation* const old = indexed.find(document_index, key);
   std::string source;
   if (old != nullptr && old->value->kind == NodeKind::list) {

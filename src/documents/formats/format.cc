@@ -27,11 +27,14 @@ bool is_blank_text(std::string_view content) noexcept {
 }
 
 DocumentCost measure_document(ConfigFormat format, std::string_view content) {
-  constexpr std::uint64_t kOrdinaryBytesPerKey = 32;
   const Result<Document> document = parse_document(format, content);
-  if (!document) return {.parse = content.size(), .diff = content.size()};
-  const std::uint64_t parse = std::max<std::uint64_t>(content.size(), document->flat_bytes / kMaxFlatGrowth);
-  return {.parse = parse, .diff = std::max(parse, document->flat_key_count * kOrdinaryBytesPerKey)};
+  return document ? measure_document(*document) : DocumentCost{.parse = content.size(), .diff = content.size()};
+}
+
+DocumentCost measure_document(const Document& document) {
+  constexpr std::uint64_t kOrdinaryBytesPerKey = 32;
+  const std::uint64_t parse = std::max<std::uint64_t>(document.content.size(), document.flat_bytes / kMaxFlatGrowth);
+  return {.parse = parse, .diff = std::max(parse, document.flat_key_count * kOrdinaryBytesPerKey)};
 }
 
 std::uint64_t estimate_parse_cost(ConfigFormat format, std::string_view content, std::uint64_t max_cost) {

@@ -21,6 +21,8 @@
 
 namespace cc {
 
+struct Document;
+
 // Checks `content` against the rules above. Fails with errors::SyntaxError, which has a message such as `line 3, column
 // 5: duplicate key "port" (first on line 1)` and details such as {"line":3,"column":5,"reason":"duplicate key …"}.
 // Lines and columns are 1-based. Columns count code points, excluding the byte order mark. The caller should add the
@@ -37,6 +39,7 @@ struct DocumentCost {
 };
 // Parses the content.
 DocumentCost measure_document(ConfigFormat format, std::string_view content);
+DocumentCost measure_document(const Document& document);
 // False if the text has no alias of YAML.
 constexpr bool might_have_yaml_aliases(std::string_view content) noexcept {
   return content.contains('&') && content.contains('*');

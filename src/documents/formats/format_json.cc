@@ -6,6 +6,7 @@
 
 #include <boost/json/basic_parser_impl.hpp>
 
+#include "documents/formats/char_set.h"
 #include "documents/formats/errors.h"
 #include "documents/formats/format_check.h"
 
@@ -56,16 +57,17 @@ class JsonHandler {
   // The parser reports valid tokens in the order of the text, but without positions.
   TextRange next_token() {
     const std::string_view content = builder_.content();
+    static constexpr CharSet kBetweenTokens(" \t\r\n,:"), kBrackets("{}[]"), kAfterLiteral(" \t\r\n,]}/");
     std::size_t begin = 0;
-    while (content[begin = content.find_first_not_of(" \t\r\n,:", pos_)] == '/')
+    while (content[begin = kBetweenTokens.skip_in(content, pos_)] == '/')
       pos_ = content[begin + 1] == '*' ? content.find("*/", begin + 2) + 2 : content.find('\n', begin);
     pos_ = begin + 1;
     if (content[begin] == '"') {
       while (content[pos_] != '"')
         pos_ += content[pos_] == '\\' ? 2 : 1;
       ++pos_;
-    } else if (!std::string_view("{}[]").contains(content[begin])) {
-      pos_ = std::min(content.find_first_of(" \t\r\n,]}/", pos_), content.size());
+    } else if (!kBrackets.contains(content[begin])) {
+      pos_ = kAfterLiteral.find_in(content, pos_);
     }
     return {begin, pos_};
   }

@@ -20,6 +20,7 @@ constexpr std::string_view kDecimal = "0123456789";
 
 // Longer numbers in other bases than 10 are not converted, because the conversion takes quadratic time.
 constexpr std::size_t kMaxConvertedDigits = 1000;
+constexpr std::size_t kLongestKeyword = 5;  // "false"
 
 bool consists_of(std::string_view text, std::string_view characters) {
   return text.find_first_not_of(characters) == std::string_view::npos;
@@ -204,7 +205,7 @@ bool is_any_word(std::string_view text, std::initializer_list<std::string_view> 
 }
 
 std::optional<Scalar> resolve_keyword(std::string_view text) {
-  if (text.size() > 5) return std::nullopt;
+  if (text.size() > kLongestKeyword) return std::nullopt;
   if (is_any_word(text, {"", "~", "null", "Null", "NULL"})) return Scalar{NodeKind::null};
   if (is_any_word(text, {"true", "True", "TRUE"})) return Scalar{NodeKind::boolean, "true"};
   if (is_any_word(text, {"false", "False", "FALSE"})) return Scalar{NodeKind::boolean, "false"};
@@ -213,6 +214,11 @@ std::optional<Scalar> resolve_keyword(std::string_view text) {
 
 bool can_be_number(std::string_view text) {
   return (text[0] >= '0' && text[0] <= '9') || text[0] == '-' || text[0] == '+' || text[0] == '.';
+}
+
+// Most numbers are like this, and all parsers agree on them.
+bool is_plain_integer(std::string_view text) {
+  return (text.size() == 1 || text[0] != '0') && std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
 }
 
 Scalar number_or_string(std::optional<std::string> number, std::string_view text) {
@@ -224,6 +230,7 @@ Scalar number_or_string(std::optional<std::string> number, std::string_view text
 Scalar resolve_yaml_scalar(std::string_view text) {
   if (auto keyword = resolve_keyword(text)) return *std::move(keyword);
   if (!can_be_number(text)) return {NodeKind::string, std::string(text)};
+  if (is_plain_integer(text)) return {NodeKind::number, std::string(text)};
   const std::string plain = strip_underscores(text);
   const std::string_view digits = strip_sign(plain);
   const bool is_octal = digits.size() > 2 && digits.starts_with("0o") && consists_of(digits.substr(2), "01234567");
@@ -246,6 +253,7 @@ Scalar resolve_spring_scalar(std::string_view text) {
     if (is_any_word(text, {"no", "No", "NO", "off", "Off", "OFF"})) return {NodeKind::boolean, "false"};
   }
   if (!can_be_number(text)) return {NodeKind::string, std::string(text)};
+  if (is_plain_integer(text)) return {NodeKind::number, std::string(text)};
   if (is_int(text)) return number_or_string(normalize_int(text), text);
   return number_or_string(is_float(text) ? std::optional(normalize_java_float(text)) : std::nullopt, text);
 }
@@ -275,6 +283,7 @@ bool is_json_number(std::string_view text) {
 }
 
 bool is_safe_unquoted_string(std::string_view text) {
+  if (text.size() > kLongestKeyword && !can_be_number(text)) return !text.starts_with('!');
   return resolve_spring_scalar(text).kind == NodeKind::string && resolve_yaml_scalar(text).kind == NodeKind::string &&
          !is_ambiguous_scalar(text) && !text.starts_with('!');
 }

@@ -7,6 +7,7 @@
 #include <boost/unordered/unordered_flat_map.hpp>
 
 #include "base/text/text.h"
+#include "documents/formats/char_set.h"
 #include "documents/formats/line_index.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/key_patterns.h"
@@ -25,7 +26,7 @@ struct RawFlatDocument {
   FlatKeyValues keys, empty_maps;
   std::vector<std::size_t> lines;
   QuotedPathsByKey quoted_paths;
-  bool differs_for_spring = false;
+  bool differs_for_spring = false, has_tags = false;
 };
 
 // Flattens the documents of one config. The limit is for all of them together.
@@ -51,9 +52,13 @@ class Flattener {
     if (size_ > kMaxFlattenedBytes || (position.depth == 0 && node.kind == NodeKind::null)) return;
     if (position.depth == 0) documents_.emplace_back();
     RawFlatDocument& out = documents_.back();
-    out.differs_for_spring =
-        out.differs_for_spring || differs_for_spring(node) || (position.key && differs_for_spring(*position.key));
-    if (form_ == FlatForm::verbatim) extend_quoted_path(position);
+    // Other forms are kept in caches, where the room for the collections would be wasted.
+    if (position.depth == 0 && form_ == FlatForm::verbatim && document_.roots.size() == 1)
+      out.keys.reserve(document_.flat_key_count);
+    if (form_ == FlatForm::written && !out.differs_for_spring)
+      out.differs_for_spring = differs_for_spring(node) || (position.key && differs_for_spring(*position.key));
+    if (!explicit_tag(node).empty()) out.has_tags = true;
+    if (form_ == FlatForm::verbatim && !is_key_value_format(format_)) extend_quoted_path(position);
     const bool is_root_map = position.depth == 0 && node.kind == NodeKind::map;
     if (is_root_map || !node.children.empty()) {
       if (form_ != FlatForm::verbatim || explicit_tag(node).empty()) return;
@@ -84,6 +89,7 @@ class Flattener {
   // Not those that only confirm what a node is.
   static std::string_view explicit_tag(const DocumentNode& node) {
     const std::string_view tag = node.tag();
+    if (tag.empty()) return tag;
     return tag == "!" || tag == "!!str" || tag == "!!seq" || tag == "!!map" || tag == "!!bool" || tag == "!!null" ? ""
                                                                                                                   : tag;
   }
@@ -124,9 +130,12 @@ class Flattener {
     quoted_lengths_.resize(position.depth);
     quoted_path_.resize(position.depth == 0 ? 0 : quoted_lengths_.back());
     if (const DocumentNode* const key = position.key) {
-      const std::string_view quote =
-          key->kind == NodeKind::string && key->text.find_first_of(".[") != std::string_view::npos ? "\"" : "";
-      quoted_path_.append(quoted_path_.empty() ? "" : ".").append(quote).append(key->text).append(quote);
+      static constexpr CharSet kPathSeparators(".[");
+      const bool needs_quotes = key->kind == NodeKind::string && kPathSeparators.occurs_in(key->text);
+      if (!quoted_path_.empty()) quoted_path_ += '.';
+      if (needs_quotes) quoted_path_ += '"';
+      quoted_path_ += key->text;
+      if (needs_quotes) quoted_path_ += '"';
     } else {
       quoted_path_ += position.path.substr(position.segment_offset);
     }
@@ -271,13 +280,15 @@ Result<VerbatimFlatConfig> flatten_as(const Document& document, FlatForm form, b
   }
   VerbatimFlatConfig out;
   for (std::size_t i = 0; i < raw.size(); ++i) {
+    const std::size_t count = raw[i].keys.size();
     deduplicate_keys(raw[i].keys, raw[i].lines, form == FlatForm::verbatim);
+    if (raw[i].has_tags || raw[i].keys.size() != count) out.has_extended_values = true;
     FlatDocument& flat = out.documents.emplace_back(FlatDocument{.keys = std::move(raw[i].keys),
                                                                  .line_numbers = std::move(raw[i].lines),
                                                                  .empty_maps = std::move(raw[i].empty_maps)});
     if (!spring.empty() && raw[i].differs_for_spring)
       deduplicate_keys(flat.spring_keys.emplace(std::move(spring[i].keys)), spring[i].lines);
-    if (document.format == ConfigFormat::env) {
+    if (document.format == ConfigFormat::env && form != FlatForm::verbatim) {
       for (const auto& [name, value] : document.roots[i]->children)
         flat.env_literals.push_back({std::string(name->text), std::string(document.slice(value->range))});
     }
@@ -315,6 +326,10 @@ Result<FlatDocuments> flatten_config_with_lines(ConfigFormat format, std::string
 Result<VerbatimFlatConfig> flatten_verbatim(ConfigFormat format, std::string_view content) {
   TRY(const Document document, parse_document(format, content));
   return flatten_as(document, FlatForm::verbatim, true);
+}
+
+Result<VerbatimFlatConfig> flatten_document_verbatim(const Document& document) {
+  return flatten_as(document, FlatForm::verbatim, false);
 }
 
 const FlatKeyValues& KeyReader::read(const FlatDocument& document) {

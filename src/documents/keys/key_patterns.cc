@@ -39,6 +39,7 @@ bool KeyPatterns::matches(std::string_view key) const {
 }
 
 std::optional<bool> KeyPatterns::try_match(std::string_view key) const {
+  if (patterns_.empty()) return std::nullopt;
   std::optional<bool> list_match;
   for (const std::size_t at : find_list_index_offsets(key)) {
     if (const auto match = last_match_verdict(key.substr(0, at))) list_match = match;
@@ -70,8 +71,10 @@ Result<> validate_key_patterns(std::span<const std::string> patterns) {
 
 std::size_t find_list_index_offset(std::string_view key, std::size_t start) noexcept {
   for (std::size_t at = key.find('[', start); at != std::string_view::npos; at = key.find('[', at + 1)) {
-    const std::size_t end = key.find_first_not_of("0123456789", at + 1);
-    if (end != std::string_view::npos && end > at + 1 && key[end] == ']') return at;
+    std::size_t end = at + 1;
+    while (end < key.size() && key[end] >= '0' && key[end] <= '9')
+      ++end;
+    if (end < key.size() && end > at + 1 && key[end] == ']') return at;
   }
   return std::string_view::npos;
 }

@@ -1,6 +1,5 @@
 #include "documents/keys/key_positions.h"
 
-#include <fmt/compile.h>
 #include <fmt/format.h>
 
 namespace cc {
@@ -19,6 +18,7 @@ class KeyWalker {
  private:
   void walk(const KeyPosition& position) {
     visit_(position);
+    if (!position.value->is_collection()) return;
     // Spring Boot ignores a path of spaces.
     const std::size_t length = path_.find_first_not_of(' ') == std::string::npos ? 0 : path_.size();
     std::size_t index = 0;
@@ -26,7 +26,9 @@ class KeyWalker {
          walk_ == KeyWalk::written ? position.value->written_children : position.value->children) {
       path_.resize(length);
       if (key == nullptr) {
-        fmt::format_to(std::back_inserter(path_), FMT_COMPILE("[{}]"), index++);
+        const fmt::format_int digits(index++);
+        path_ += '[';
+        path_.append(digits.data(), digits.size()) += ']';
       } else if (is_string(*key)) {
         if (length != 0 && !key->text.starts_with('[')) path_ += '.';
         path_ += key->text;

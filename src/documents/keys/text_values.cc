@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <map>
 #include <utility>
 
+#include <boost/unordered/unordered_flat_map.hpp>
+
 #include "base/text/text.h"
+#include "documents/formats/char_set.h"
 #include "documents/keys/value_kind.h"
 
 namespace cc {
@@ -13,7 +15,8 @@ namespace {
 
 constexpr std::size_t kMaxScopeLength = 200;  // each value has a copy of its scope
 constexpr std::string_view kTextWhitespace = " \t\r\n";
-constexpr std::string_view kTextNameChars = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
+constexpr CharSet kTextNameChars("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.");
+constexpr CharSet kAfterElementName(" \t\r\n/>"), kAfterAttributeName("=>");
 
 std::string_view skip_any(std::string_view text, std::string_view characters) {
   return text.substr(std::min(text.find_first_not_of(characters), text.size()));
@@ -31,7 +34,7 @@ class BlockStack {
     if (!names_.empty()) names_.pop_back();
     paths_.resize(std::min(paths_.size(), names_.size() + 1));
   }
-  std::string path() {
+  const std::string& path() {
     while (paths_.size() <= names_.size()) {
       const std::string list = paths_.back() + names_[paths_.size() - 1];
       paths_.push_back(list.size() > 2 * kMaxScopeLength ? paths_.back()
@@ -42,7 +45,7 @@ class BlockStack {
 
  private:
   std::vector<std::string> names_, paths_{""};
-  std::map<std::string, std::size_t> counts_;
+  boost::unordered_flat_map<std::string, std::size_t> counts_;
 };
 
 // Without quotes, a comment, and the punctuation at the end of a statement.
@@ -72,7 +75,7 @@ TextAssignment parse_value_line(std::string_view line) {
     const std::string_view raw = skip_any(rest.substr(directive.size()), " \t=");
     return {.parent_path = {}, .name = std::move(name), .raw_value = raw, .value = bare_value(raw), .entry_text = {}};
   }
-  const std::string_view name = rest.substr(0, rest.find_first_not_of(kTextNameChars));
+  const std::string_view name = rest.substr(0, kTextNameChars.skip_in(rest));
   const std::string_view after = skip_any(rest.substr(name.size()), "\"'"), sign = skip_any(after, " \t");
   const bool has_sign = sign.starts_with('=') || sign.starts_with(',') || sign.starts_with(": ") ||
                         (sign.starts_with(':') && after.size() < rest.size() - name.size());
@@ -159,11 +162,11 @@ class XmlValueScanner {
   void open() {
     Element element{.name = {}, .scope = {}, .first_value = values_.size()};
     element.begin = content_.substr(0, pos_).find_last_not_of(kTextWhitespace) + 1;
-    const std::size_t end_of_name = std::min(content_.find_first_of(" \t\r\n/>", pos_), content_.size());
+    const std::size_t end_of_name = kAfterElementName.find_in(content_, pos_);
     element.name = content_.substr(pos_ + 1, end_of_name - pos_ - 1);
     pos_ = end_of_name;
     for (std::size_t sign = 0;
-         (sign = content_.find_first_of("=>", pos_)) < content_.size() && content_[sign] == '=';) {
+         (sign = kAfterAttributeName.find_in(content_, pos_)) < content_.size() && content_[sign] == '=';) {
       const std::size_t quote = content_.find_first_of("\"'", sign);
       const std::size_t end = quote == std::string_view::npos ? quote : content_.find(content_[quote], quote + 1);
       if (end == std::string_view::npos) break;

@@ -2,12 +2,11 @@
 // docs/users/promote.md describes the rules for users. All functions take linear time.
 #pragma once
 
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "documents/keys/flat_keys.h"
+#include "documents/keys/key_index.h"
 
 namespace cc {
 
@@ -24,12 +23,9 @@ enum class ValueKind {
 // "spring.datasource.url", "DB_HOST" or "accessKeyId".
 ValueKind classify_value(std::string_view key, std::string_view value);
 
-using ValuesByKey = std::map<std::string_view, std::string_view>;
-ValuesByKey index_by_key(const FlatKeyValues& keys);  // the result points into `keys`
-
 // Returns the key to pass to classify_value() when neighboring values determine the meaning: "env[0].DB_HOST" for the
 // value in {name: DB_HOST, value: db}. Also handles x in [--password, x], and the data of a Kubernetes Secret.
-std::string effective_key_name(const ValuesByKey& values, const std::string& key);
+std::string effective_key_name(const KeyIndex& values, const std::string& key);
 
 // Returns the words before the value in a directive: "SetEnv DB_HOST" for `SetEnv DB_HOST db`, or "" for other lines.
 std::string_view directive_text_before_value(std::string_view line);
@@ -52,6 +48,9 @@ bool is_credential_file(std::string_view name, std::string_view content);
 
 // Splits `key` into lowercase words of ASCII letters: "pool.maxIdleMS" yields pool, max, idle and ms.
 std::vector<std::string> split_key_words(std::string_view key);
+// Returns the last of these words as it is written, and removes it and the rest from `key`. Returns "" if there is
+// none.
+std::string_view take_last_word(std::string_view& key);
 
 // Returns true if the space-separated `space_separated_words` contains `word`, ignoring case.
 bool is_in_word_list(std::string_view word, std::string_view space_separated_words);

@@ -79,8 +79,8 @@ TEST(KindOfValue, ListenAddressesAndTextsThatContainAnAddressAreOrdinary) {
 
 TEST(KindOfValue, ThePortOfAListenAddressIsOrdinary) {
   const auto kind_beside = [](std::string_view host) {
-    const ValuesByKey values{{"Prometheus.Host", host}, {"Prometheus.Port", "9091"}};
-    return classify_value(effective_key_name(values, "Prometheus.Port"), "9091");
+    const FlatKeyValues values{{"Prometheus.Host", std::string(host)}, {"Prometheus.Port", "9091"}};
+    return classify_value(effective_key_name(KeyIndex(values), "Prometheus.Port"), "9091");
   };
   EXPECT_EQ(kind_beside("0.0.0.0"), ValueKind::ordinary);
   EXPECT_EQ(kind_beside("metrics.example.com"), ValueKind::network_address);

@@ -2,48 +2,53 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <vector>
 
+#include "base/text/text.h"
+#include "documents/formats/char_set.h"
 #include "documents/keys/stages.h"
 #include "documents/keys/value_kind.h"
+#include "documents/keys/word_list.h"
 
 namespace cc {
 namespace {
 
 // As switches, these select the real or the test system of another service.
-constexpr std::string_view kStageWords = "production prod sandbox staging testmode livemode";
+constexpr WordList kStageWords("production prod sandbox staging testmode livemode");
+constexpr WordList kSwitchValues(kBooleanWords);
 
 bool is_expression(std::string_view value) {
-  return value.find_first_of(" \n\"<>(") != std::string_view::npos;
+  static constexpr CharSet kSigns(" \n\"<>(");
+  return kSigns.occurs_in(value);
 }
 
-bool is_same_environment_word(const std::string& word, const std::string& other) {
-  return word == other || (!find_stage(word).empty() && find_stage(word) == find_stage(other));
+bool is_same_environment_word(std::string_view word, std::string_view other) {
+  if (equals_ignore_case(word, other)) return true;
+  const std::string_view stage = find_stage(word);
+  return !stage.empty() && stage == find_stage(other);
 }
 
 // The last part of the name that is the environment; empty if there is none.
 std::string_view find_environment_word(std::string_view name, std::string_view environment) {
-  const std::vector<std::string> words = split_key_words(name);
-  const auto found = std::ranges::find_end(words, split_key_words(environment), is_same_environment_word);
-  if (found.empty()) return {};
-  std::size_t begin = 0, end = 0;
-  for (auto word = words.begin(); word != found.end(); end += word++->size()) {
-    while (split_key_words(name.substr(end, 1)).empty())
-      ++end;
-    if (word == found.begin()) begin = end;
+  const std::string_view expected_last = take_last_word(environment);
+  for (std::string_view last; !expected_last.empty() && !(last = take_last_word(name)).empty();) {
+    std::string_view first = last, expected = expected_last;
+    for (std::string_view before = name, rest = environment; is_same_environment_word(first, expected);) {
+      expected = take_last_word(rest);
+      if (expected.empty()) return {first.begin(), last.end()};
+      first = take_last_word(before);
+    }
   }
-  return name.substr(begin, end - begin);
+  return {};
 }
 
 }  // namespace
 
 bool refers_to_environment(std::string_view key, std::string_view value, std::string_view environment) {
   if (environment.empty()) return false;
-  if (is_in_word_list(value, kBooleanWords)) {
-    const std::vector<std::string> words = split_key_words(key.substr(key.rfind('.') + 1));
-    return !words.empty() &&
-           (is_in_word_list(words.back(), kStageWords) ||
-            (words.size() > 1 && is_in_word_list(words[words.size() - 2] + words.back(), kStageWords)));
+  if (kSwitchValues.contains(value)) {
+    std::string_view name = key.substr(key.rfind('.') + 1);
+    const std::string_view last = take_last_word(name), before = take_last_word(name);
+    return kStageWords.contains(last) || kStageWords.contains(std::string(before).append(last));
   }
   return !is_expression(value) && !value.starts_with("/dev/") && !find_environment_word(value, environment).empty();
 }

@@ -17,7 +17,7 @@ namespace cc {
 // A conflict that no key describes, as between two edits of a list of maps, has the key `config_name`: to take that
 // drops the target's own items, documents and lines.
 // requires: all texts pass validate_syntax()
-Result<TextPromotionResult> promote_config_changes(ConfigFormat format, std::string_view config_name,
+Result<TextPromotionResult> promote_config_changes(ParseCache& cache, ConfigFormat format, std::string_view config_name,
                                                    std::optional<std::string_view> base, std::string_view source,
                                                    std::string_view target, PromotionRules rules,
                                                    const Deadline& deadline = {});

@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "documents/keys/parsed_config.h"
+
 namespace cc {
 namespace {
 
@@ -22,7 +24,8 @@ struct ThreeTexts {
                                .target_environment = "prod",
                                .is_base_lost = is_base_lost,
                                .takes_conflicts = takes_conflicts};
-    return promote_config_changes(format, "config", base, source, target, rules).value();
+    ParseCache cache;
+    return promote_config_changes(cache, format, "config", base, source, target, rules).value();
   }
   // The content, if it needs no decision.
   std::string merged(const std::vector<std::string>& take = {}, const std::vector<std::string>& keep = {}) const {

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include <boost/unordered/unordered_flat_set.hpp>
+
 #include "base/async/deadline.h"
 #include "base/result.h"
 #include "documents/diff/key_matching.h"
@@ -16,6 +18,8 @@
 #include "model/types.h"
 
 namespace cc {
+
+class ParseCache;
 
 // Stands for a value that is not shown: a secret, or the content of a config that is one value.
 inline constexpr std::string_view kHiddenValuePlaceholder = "…";
@@ -36,6 +40,8 @@ struct PromotionRules {
   std::string source_environment{}, target_environment{};
   // Per-document replacements for `keep_keys` and `overwrite_keys`, indexed by format_document_number_suffix().
   std::map<std::string, KeyPatterns> keep_keys_by_document{}, overwrite_keys_by_document{};
+  // Keys of XML and text that are kept like `keep_keys`. They are no patterns, so there can be any number of them.
+  boost::unordered_flat_set<std::string> exact_keep_keys{};
   bool may_remove_documents = false;  // even if they have environment-specific keys
   // The rest is for promote_config_changes().
   KeyPatterns named_keys{};      // the selected keys without a wildcard: to name one decides it at a first promotion
@@ -44,6 +50,8 @@ struct PromotionRules {
 
   // Returns true if the value is environment-specific, judging by one side alone.
   bool is_environment_specific(std::string_view key, std::string_view value) const;
+  // Returns the result of is_environment_specific(), or nullopt if that depends on classify_value().
+  std::optional<bool> try_decide_specific(std::string_view key, std::string_view value) const;
   // Returns true if comparing both sides shows that the key is environment-specific. `target_value` is nullopt if the
   // key is missing in the target.
   bool differs_by_environment(std::string_view key, std::string_view source_value,
@@ -85,7 +93,7 @@ struct TextPromotionResult {
 //
 // Fails with invalid_argument if the result cannot be written; see copy_keys().
 // requires: both texts pass validate_syntax()
-Result<TextPromotionResult> promote_config_text(ConfigFormat format, std::string_view config_name,
+Result<TextPromotionResult> promote_config_text(ParseCache& cache, ConfigFormat format, std::string_view config_name,
                                                 std::string_view source_content,
                                                 std::optional<std::string_view> target_content,
                                                 const PromotionRules& rules, const Deadline& deadline = {});

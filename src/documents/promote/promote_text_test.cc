@@ -9,6 +9,7 @@
 #include "documents/diff/key_diff.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/nested_keys.h"
+#include "documents/keys/parsed_config.h"
 #include "documents/keys/properties_text.h"
 
 namespace cc {
@@ -27,7 +28,8 @@ PromotionRules rules(std::vector<std::string> stays = {"*.url", "*password"},
 
 TextPromotionResult promoted(ConfigFormat format, std::string_view source, std::optional<std::string_view> target,
                              const PromotionRules& by = rules()) {
-  auto result = promote_config_text(format, "application.yaml", source, target, by);
+  ParseCache cache;
+  auto result = promote_config_text(cache, format, "application.yaml", source, target, by);
   if (!result) return {.content = "error: " + result.error().message, .kept_keys = {}, .missing_keys = {}};
   return *std::move(result);
 }
@@ -124,7 +126,8 @@ TEST(PromoteText, MatchesDocumentsByProfile) {
 TEST(PromoteText, TreatsTextWithoutKeysAsOneValue) {
   const PromotionRules certificates = rules({"*.pem"});
   const auto result = [&](std::string_view name, std::optional<std::string_view> target) {
-    return promote_config_text(ConfigFormat::text, name, "staging", target, certificates).value();
+    ParseCache cache;
+    return promote_config_text(cache, ConfigFormat::text, name, "staging", target, certificates).value();
   };
   EXPECT_EQ(result("motd.txt", "prod").content, "staging");
   EXPECT_EQ(result("tls.pem", "prod").content, "prod");
@@ -394,7 +397,8 @@ void expect_complete_rows(ConfigFormat format, std::string_view before, std::str
 bool holds(ConfigFormat format, const std::string& source, const std::string& target) {
   const KeyPatterns stays(std::vector<std::string>{"*url", "*password"});
   const PromotionRules by = rules({"*url", "*password"});
-  const auto result = promote_config_text(format, "a", source, target, by);
+  ParseCache cache;
+  const auto result = promote_config_text(cache, format, "a", source, target, by);
   if (!result) return false;
   SCOPED_TRACE(fmt::format("--- source\n{}\n--- target\n{}\n--- result\n{}", source, target, result->content));
   const auto from = flat(format, source), target_keys = flat(format, target), now = flat(format, result->content);
@@ -411,7 +415,7 @@ bool holds(ConfigFormat format, const std::string& source, const std::string& ta
   expect_complete_rows(format, target, result->content);  // what changes
   expect_complete_rows(format, result->content, source);  // what is kept
   if (!result->missing_keys.empty()) return true;
-  const auto again = promote_config_text(format, "a", source, result->content, by);
+  const auto again = promote_config_text(cache, format, "a", source, result->content, by);
   EXPECT_TRUE(again && again->content == result->content) << "doing it again changes nothing";
   return true;
 }

@@ -1,11 +1,12 @@
 #include "documents/promote/splice_lines.h"
 
 #include <cstddef>
-#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
+
+#include <boost/unordered/unordered_flat_map.hpp>
 
 #include "base/text/text.h"
 #include "documents/diff/diff.h"
@@ -23,8 +24,8 @@ struct CommentedLine {
 
 struct CommentedText {
   std::vector<CommentedLine> lines{CommentedLine()};
-  std::string code{};                                // that of all lines
-  std::map<std::string_view, std::size_t> counts{};  // of each code and comment line
+  std::string code{};                                                 // that of all lines
+  boost::unordered_flat_map<std::string_view, std::size_t> counts{};  // of each code and comment line
 };
 
 std::string_view strip_line_comment(ConfigFormat format, std::string_view line) {

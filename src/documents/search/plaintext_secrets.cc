@@ -123,17 +123,17 @@ bool is_secret_metadata(std::string_view key, std::string_view value) {
 }
 
 // In an ExternalSecret and in values of Helm, secretKey names an entry of the Secret that is named beside it.
-bool is_secret_entry_name(const ValuesByKey& values, std::string_view key) {
+bool is_secret_entry_name(const KeyIndex& values, std::string_view key) {
   constexpr std::string_view kName = "secretKey";
   if (!key.ends_with(kName)) return false;
   const std::string parent(key.substr(0, key.size() - kName.size()));
-  return values.contains(parent + "secretName") || values.contains(parent + "remoteRef.key");
+  return values.find(parent + "secretName") != nullptr || values.find(parent + "remoteRef.key") != nullptr;
 }
 
 void find_in_flat_keys(ConfigFormat format, std::string_view content, std::vector<TextMatch>& found) {
   const VerbatimFlatConfig written = flatten_verbatim(format, content).value_or(VerbatimFlatConfig());
   for (const FlatDocument& document : written.documents) {
-    const ValuesByKey values = index_by_key(document.keys);
+    const KeyIndex values(document.keys);
     for (std::size_t i = 0; i < document.keys.size() && found.size() < kMaxPlaintextSecretMatches; ++i) {
       const std::string &key = document.keys[i].key, &value = document.keys[i].value;
       // With a tag, such as `!secret db`, the value is the argument of a function.

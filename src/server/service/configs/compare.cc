@@ -11,6 +11,7 @@
 #include "documents/diff/key_diff.h"
 #include "documents/diff/key_matching.h"
 #include "documents/formats/format.h"
+#include "documents/keys/parsed_config.h"
 #include "documents/keys/value_kind.h"
 #include "documents/promote/promote_text.h"
 #include "model/encrypted_content.h"
@@ -128,10 +129,25 @@ KeyDiff to_compared_key(ChangedKey row, bool is_masked) {
           .moved = row.kind == ChangedKey::Kind::moved};
 }
 
+// See compare_keys().
+std::optional<std::vector<KeyDiff>> compare_parsed_keys(const ParsedConfig& left, const ParsedConfig& right,
+                                                        bool is_secret, const Deadline& deadline, std::string_view mask,
+                                                        const KeyMatching::NameNormalizer& naming = {}) {
+  // The key of a line is a part of its text.
+  if (is_secret && !(can_flatten(left.format()) && can_flatten(right.format()))) return std::nullopt;
+  auto changed = diff_keys(left, right, deadline, mask, naming);
+  if (!changed) return std::nullopt;
+  std::vector<KeyDiff> compared;
+  compared.reserve(changed->size());
+  for (ChangedKey& entry : *changed)
+    compared.push_back(to_compared_key(std::move(entry), is_secret));
+  return compared;
+}
+
 // nullopt if both are equal, or neither exists.
-std::optional<ConfigDiff> compare_configs(const RequestContext& ctx, const ReleasePtr& left, const ReleasePtr& right,
-                                          bool is_secret, bool is_hidden, const Deadline& deadline,
-                                          std::string_view mask) {
+std::optional<ConfigDiff> compare_configs(ParseCache& parsed, const RequestContext& ctx, const ReleasePtr& left,
+                                          const ReleasePtr& right, bool is_secret, bool is_hidden,
+                                          const Deadline& deadline, std::string_view mask) {
   if (!left && !right) return std::nullopt;
   ConfigDiff compared{.name = {}};
   if (left) compared.left_release = left->number;
@@ -143,8 +159,9 @@ std::optional<ConfigDiff> compare_configs(const RequestContext& ctx, const Relea
   } else if (left == right ||
              (reveal_content(ctx, *left) == reveal_content(ctx, *right) && left->format == right->format)) {
     return std::nullopt;
-  } else if (auto keys = compare_keys(left->format, reveal_content(ctx, *left), right->format,
-                                      reveal_content(ctx, *right), is_secret, deadline, mask)) {
+  } else if (auto keys = compare_parsed_keys(*parsed.get(left->format, reveal_content(ctx, *left)),
+                                             *parsed.get(right->format, reveal_content(ctx, *right)), is_secret,
+                                             deadline, mask)) {
     compared.kind = keys->empty() ? ConfigDiffKind::text_changed : ConfigDiffKind::keys_changed;
     compared.keys = *std::move(keys);
   }
@@ -153,20 +170,21 @@ std::optional<ConfigDiff> compare_configs(const RequestContext& ctx, const Relea
 
 // Returns the values of `left` that `promoted` replaces. They are always listed, even in pipeline logs, so passwords
 // are masked.
-std::vector<KeyDiff> diff_environment_keys(const Release& left, std::string_view content, std::string_view promoted,
-                                           const PromotionRules& rules, const Deadline& deadline) {
+std::vector<KeyDiff> diff_environment_keys(ParseCache& parsed, const Release& left, std::string_view content,
+                                           std::string_view promoted, const PromotionRules& rules,
+                                           const Deadline& deadline) {
   if (!can_flatten(left.format) && (rules.is_secret || is_credential_file(left.address.name, content)))
     return {to_compared_key({.key = left.address.name, .before = "", .after = ""}, true)};
-  return compare_keys(left.format, content, left.format, promoted, rules.is_secret, deadline, kSecretMask,
-                      rules.name_normalizer())
+  return compare_parsed_keys(*parsed.get(left.format, content), *parsed.get(left.format, promoted), rules.is_secret,
+                             deadline, kSecretMask, rules.name_normalizer())
       .value_or(std::vector<KeyDiff>());
 }
 
 // The left release as a promotion would write it to the right. `specific` gets the values that this changes. If it
 // cannot be promoted, it is compared as it is.
-ReleasePtr apply_target_values(const RequestContext& ctx, const ReleasePtr& left, const ReleasePtr& right,
-                               const std::vector<EnvironmentSpecificKeyPatterns>& keys, const Deadline& deadline,
-                               std::vector<KeyDiff>& specific) {
+ReleasePtr apply_target_values(ParseCache& parsed, const RequestContext& ctx, const ReleasePtr& left,
+                               const ReleasePtr& right, const std::vector<EnvironmentSpecificKeyPatterns>& keys,
+                               const Deadline& deadline, std::vector<KeyDiff>& specific) {
   if (!left || !right || left == right || left->format != right->format) return left;
   const std::string &on_left = reveal_content(ctx, *left), &on_right = reveal_content(ctx, *right);
   if (on_left == on_right) return left;
@@ -175,9 +193,9 @@ ReleasePtr apply_target_values(const RequestContext& ctx, const ReleasePtr& left
       .is_secret = left->is_secret || right->is_secret,
       .source_environment = left->address.environment,
       .target_environment = right->address.environment};
-  auto promoted = promote_config_text(left->format, right->address.name, on_left, on_right, rules, deadline);
+  auto promoted = promote_config_text(parsed, left->format, right->address.name, on_left, on_right, rules, deadline);
   if (!promoted || promoted->content == on_left) return left;
-  specific = diff_environment_keys(*left, on_left, promoted->content, rules, deadline);
+  specific = diff_environment_keys(parsed, *left, on_left, promoted->content, rules, deadline);
   auto copy = std::make_shared<Release>(*left);
   copy->content = std::move(promoted->content);
   return copy;
@@ -249,11 +267,13 @@ Result<std::uint64_t> compare_pair(const encryption::Keyring* keyring, const Req
   // Encrypted values are environment-specific, which only shows while their ciphertexts differ.
   if (!is_hidden && !keys) before.release = match_encrypted_values(keyring, ctx, before, after);
   if (!is_hidden) strip_common_sections(ctx, before.release, after.release);
+  ParseCache parsed;
   ConfigDiff specific{.name = std::string(pair.name), .kind = ConfigDiffKind::keys_changed};
   if (keys && !is_hidden)
-    before.release = apply_target_values(ctx, before.release, after.release, *keys, source.deadline(), specific.keys);
+    before.release =
+        apply_target_values(parsed, ctx, before.release, after.release, *keys, source.deadline(), specific.keys);
   if (!specific.keys.empty()) out.environment_specific.push_back(std::move(specific));
-  auto compared = compare_configs(ctx, before.release, after.release, is_secret, is_hidden, source.deadline(),
+  auto compared = compare_configs(parsed, ctx, before.release, after.release, is_secret, is_hidden, source.deadline(),
                                   keys ? kSecretMask : "");
   if (source.deadline().is_expired()) return fail(errors::CompareTimeout{});
   if (compared) {
@@ -266,10 +286,12 @@ Result<std::uint64_t> compare_pair(const encryption::Keyring* keyring, const Req
   if (is_hidden) return read_cost;
   if (!before.release || !after.release || view::is_same_release(before.release, after.release))
     return read_cost + size_or_zero(before.release) + size_or_zero(after.release);
-  // Only aliases let a text have more keys than bytes. Measuring all other texts would parse them once more.
+  // Only aliases let a text have more keys than bytes.
   const auto diff_cost = [&](const Release& release) -> std::uint64_t {
     const std::string& content = reveal_content(ctx, release);
-    return might_have_yaml_aliases(content) ? measure_document(release.format, content).diff : content.size();
+    if (!might_have_yaml_aliases(content)) return content.size();
+    const ParsedConfigPtr config = parsed.get(release.format, content);
+    return config->document() ? measure_document(*config->document()).diff : content.size();
   };
   return read_cost + diff_cost(*before.release) + diff_cost(*after.release);
 }
@@ -316,14 +338,8 @@ std::optional<std::vector<KeyDiff>> compare_keys(ConfigFormat left_format, std::
                                                  ConfigFormat right_format, std::string_view right, bool is_secret,
                                                  const Deadline& deadline, std::string_view mask,
                                                  const KeyMatching::NameNormalizer& naming) {
-  // The key of a line is a part of its text.
-  if (is_secret && !(can_flatten(left_format) && can_flatten(right_format))) return std::nullopt;
-  auto changed = diff_keys(left_format, left, right_format, right, deadline, mask, naming);
-  if (!changed) return std::nullopt;
-  std::vector<KeyDiff> compared;
-  for (ChangedKey& entry : *changed)
-    compared.push_back(to_compared_key(std::move(entry), is_secret));
-  return compared;
+  return compare_parsed_keys(ParsedConfig(left_format, left), ParsedConfig(right_format, right), is_secret, deadline,
+                             mask, naming);
 }
 
 void strip_common_sections(const RequestContext& ctx, ReleasePtr& left, ReleasePtr& right) {

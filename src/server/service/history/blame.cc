@@ -169,7 +169,7 @@ class ValueTracker {
           *pairing.enclosing_items(KeyMatching::after, value.document, value.flat.key).back();
       const bool has_moved = item.moved && item.key == value.flat.key;
       const FlatKeyValue* const before =
-          has_moved ? nullptr : pairing.counterpart_value(KeyMatching::after, value.document, value.flat.key);
+          has_moved ? nullptr : pairing.counterpart_value(KeyMatching::after, value.document, item, value.flat.key);
       if (before != nullptr && is_same_value(older.release->format, *before, config_.release->format, value.flat)) {
         unchanged.push_back({*pairing.counterpart_document(KeyMatching::after, value.document), *before, value.line});
       } else {

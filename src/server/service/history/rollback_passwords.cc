@@ -111,7 +111,7 @@ bool has_kind(const OldPasswords& passwords, OldPassword::Kind kind) {
 std::vector<LocatedValue> locate_values(const FlatDocuments& documents) {
   std::vector<LocatedValue> values;
   for (std::size_t i = 0; i < documents.size(); ++i) {
-    const ValuesByKey by_key = index_by_key(documents[i].keys);
+    const KeyIndex by_key(documents[i].keys);
     for (const FlatKeyValue& entry : documents[i].keys)
       values.push_back(
           {.name = effective_key_name(by_key, entry.key), .value = entry.value, .document = i, .key = entry.key});
@@ -155,9 +155,9 @@ class PasswordSearch {
 
   void pair_by_key(const FlatDocuments& latest, const FlatDocuments& target) {
     const KeyMatching pairing(latest, target);
-    std::vector<ValuesByKey> current;
+    std::vector<KeyIndex> current;
     for (const FlatDocument& document : latest) {
-      current.push_back(index_by_key(document.keys));
+      current.emplace_back(document.keys);
       for (const FlatKeyValue& entry : document.keys)
         current_.insert(entry.value);
     }
@@ -172,11 +172,10 @@ class PasswordSearch {
                                 ? std::nullopt
                                 : pairing.counterpart_key(KeyMatching::after, old.document, old.key.substr(0, index))) {
         const std::size_t document = *pairing.counterpart_document(KeyMatching::after, old.document);
-        const auto other = current[document].find(*list + old.key.substr(index));
-        if (other != current[document].end() &&
-            !pairing.counterpart_value(KeyMatching::before, document, other->first) &&
-            has_password(old.name, old.value) && has_password(old.name, other->second)) {
-          add_pair(other->second, old);
+        const FlatKeyValue* const item = current[document].find(*list + old.key.substr(index));
+        if (item != nullptr && !pairing.counterpart_value(KeyMatching::before, document, item->key) &&
+            has_password(old.name, old.value) && has_password(old.name, item->value)) {
+          add_pair(item->value, old);
           continue;
         }
       }

@@ -5,12 +5,12 @@
 #include <span>
 #include <utility>
 
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <fmt/format.h>
 
 #include "documents/diff/diff.h"
 #include "documents/diff/key_diff.h"
 #include "documents/diff/merge_contents.h"
-#include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/value_kind.h"
 #include "documents/promote/promote_changes.h"
@@ -26,7 +26,9 @@ namespace cc::service {
 namespace {
 
 // Whether the key, or a list that contains it, is one of `keys`.
-bool contains_key_or_parent(const std::set<std::string>& keys, const std::string& key) {
+template <class Set>
+bool contains_key_or_parent(const Set& keys, const std::string& key) {
+  if (keys.empty()) return false;
   const std::string document = key.substr(std::min(key.rfind(" (document "), key.size()));
   return keys.contains(key) || std::ranges::any_of(find_list_index_offsets(key), [&](std::size_t offset) {
            return keys.contains(key.substr(0, offset) + document);
@@ -73,10 +75,11 @@ bool is_secret_value(std::string_view key, std::string_view value) {
 
 // The rows of diff_keys(), without secrets. A secret text and a key file are one value, as is any text with
 // `is_one_value`.
-Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& config, ConfigFormat old_format,
-                                                         std::string_view before, ConfigFormat new_format,
-                                                         std::string_view after, bool is_one_value,
-                                                         const KeyPatterns& specific, const Deadline& deadline) {
+Result<std::vector<contract::PromotedKey>> promoted_rows(ParseCache& parsed, const PromotedConfig& config,
+                                                         ConfigFormat old_format, std::string_view before,
+                                                         ConfigFormat new_format, std::string_view after,
+                                                         bool is_one_value, const KeyPatterns& specific,
+                                                         const Deadline& deadline) {
   std::vector<contract::PromotedKey> rows;
   if (before == after && old_format == new_format) return rows;
   const std::string& name = config.address.name;
@@ -88,15 +91,19 @@ Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& c
   const PromotionRules rules{.environment_specific_keys = specific,
                              .source_environment = config.source_address.environment,
                              .target_environment = config.address.environment};
-  auto changed = diff_keys(old_format, before, new_format, after, deadline, kSecretMask, rules.name_normalizer());
+  auto changed = diff_keys(*parsed.get(old_format, before), *parsed.get(new_format, after), deadline, kSecretMask,
+                           rules.name_normalizer());
   if (!changed) return fail(errors::PromotionTimeout{});
   for (ChangedKey& row : *changed) {
     const bool moved = row.kind == ChangedKey::Kind::moved;
     for (std::optional<std::string>* value : {&row.before, &row.after})
       if (*value && config.secret && !moved) *value = std::string(kSecretMask);
     if (config.secret) row.item_name.clear();
-    rows.push_back(
-        {.key = row.key, .before = row.before, .after = row.after, .item_name = row.item_name, .moved = moved});
+    rows.push_back({.key = std::move(row.key),
+                    .before = std::move(row.before),
+                    .after = std::move(row.after),
+                    .item_name = std::move(row.item_name),
+                    .moved = moved});
   }
   return rows;
 }
@@ -105,6 +112,7 @@ Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& c
 void explain_rows(const TextPromotionResult& promoted, const PromotionRules& rules, PromotedConfig& config) {
   using enum contract::PromotionReason;
   const auto is_named = [](const KeyPatterns& patterns, const auto& by_document, const std::string& key) {
+    if (patterns.empty()) return false;  // `by_document` is made from the same ones
     const std::string path = strip_document_suffix(key);
     const auto own = by_document.find(key.substr(path.size()));
     return (own == by_document.end() ? patterns : own->second).matches_key_or_parent_list(path);
@@ -112,7 +120,7 @@ void explain_rows(const TextPromotionResult& promoted, const PromotionRules& rul
   const auto has_source_name = [&](const contract::PromotedKey& row) {
     return row.after && rules.names_source(*row.after);
   };
-  const std::set<std::string> kept(config.retained_keys.begin(), config.retained_keys.end());
+  const boost::unordered_flat_set<std::string> kept(config.retained_keys.begin(), config.retained_keys.end());
   for (contract::PromotedKey& row : config.keys) {
     const bool is_chosen = contains_key_or_parent(promoted.overridden_keys, row.key) ||
                            is_named(rules.overwrite_keys, rules.overwrite_keys_by_document, row.key);
@@ -137,7 +145,8 @@ void explain_rows(const TextPromotionResult& promoted, const PromotionRules& rul
     conflicts.emplace(key, contract::PromotionConflict{.key = key, .reason = reason});
   }
   // A conflict is about a key, a list or a rule.
-  const auto move_to_conflict = [&](contract::PromotedKey row) {
+  const auto move_to_conflict = [&](const contract::PromotedKey& row) {
+    if (conflicts.empty()) return false;
     const std::string path = strip_document_suffix(row.key), document = row.key.substr(path.size());
     std::vector<std::size_t> ends = find_list_index_offsets(path);
     ends.insert(ends.end(), {path.size(), enclosing_targeting_rule_key(path).size()});
@@ -147,8 +156,7 @@ void explain_rows(const TextPromotionResult& promoted, const PromotionRules& rul
       if (row.after && classify_value("", *row.after) != ValueKind::ordinary && found->second.reason != names_source)
         found->second.reason = environment_specific;
       if (has_source_name(row)) found->second.reason = names_source;
-      row.reason = found->second.reason;
-      found->second.values.push_back(std::move(row));
+      found->second.values.emplace_back(row).reason = found->second.reason;
       return true;
     }
     return false;
@@ -207,6 +215,7 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, PromotionResult& result
   if (deadline_.is_expired()) {
     return fail(errors::PromotionTimeout{});
   }
+  parsed_ = {};
   PromotedConfig config{
       .source_address = job.source_address, .address = job.target_address, .secret = job.is_secret_in_target()};
   if (job.draft)
@@ -276,9 +285,8 @@ bool PromotionPlanner::has_selected_key(const Release& source, const ReleasePtr&
   bool any = false;
   for (const Release* release : {&source, target.get()}) {
     if (release == nullptr || !can_flatten(release->format)) continue;
-    const auto documents = flatten_config(release->format, reveal_content(ctx_, *release));
-    if (!documents) continue;
-    for (const FlatDocument& document : *documents) {
+    const ParsedConfigPtr config = parsed_.get(release->format, reveal_content(ctx_, *release));
+    for (const FlatDocument& document : config->documents()) {
       for (const FlatKeyValue& entry : document.keys) {
         if (!selected_keys_.matches_key_or_parent_list(entry.key)) continue;
         any = true;
@@ -301,7 +309,7 @@ std::optional<std::string> PromotionPlanner::rebase_draft(const PromotionJob& jo
   const ReleasePtr& origin = job.draft_origin;
   if (draft.base_release != 0 && (!origin || origin->format != draft.format || is_hidden_from_caller(ctx_, *origin)))
     return std::nullopt;
-  if (!validate_syntax(draft.format, published)) return std::nullopt;
+  if (!parsed_.get(draft.format, published)->validate()) return std::nullopt;
   auto merged = merge_contents(draft.format, origin ? std::string_view(reveal_content(ctx_, *origin)) : "", published,
                                draft.content, ContestedKeys::conflict, deadline_);
   return merged ? std::optional(*std::move(merged)) : std::nullopt;
@@ -316,7 +324,7 @@ Result<PromotionPlanner::TargetText> PromotionPlanner::load_target_text(const Pr
     text.base_release = target->number;
   }
   if (!job.draft || !job.is_own_draft) return text;
-  const bool is_valid = validate_syntax(job.draft->format, job.draft->content).has_value();
+  const bool is_valid = parsed_.get(job.draft->format, job.draft->content)->validate().has_value();
   std::optional<std::string> draft = is_valid ? rebase_draft(job, target) : std::nullopt;
   TRYV(check_deadline(deadline_));
   if (!draft) {
@@ -344,14 +352,14 @@ std::optional<std::string> PromotionPlanner::load_base_text(const PromotionJob& 
   std::optional<std::string> text;
   for (const PromotionJob::Base& base : target_text.bases) {
     if (!base.release || base.release->format != format || is_hidden_from_caller(ctx_, *base.release) ||
-        !validate_syntax(format, reveal_content(ctx_, *base.release)))
+        !parsed_.get(format, reveal_content(ctx_, *base.release))->validate())
       return std::nullopt;
     const std::string& content = reveal_content(ctx_, *base.release);
     const std::vector<std::string> all{"*"};
     const PromotionRules rules{.overwrite_keys = KeyPatterns(all), .selected_keys = KeyPatterns(base.selected_keys)};
     if (!text) {
       text = content;
-    } else if (auto merged = promote_config_text(format, "", content, *text, rules, deadline_)) {
+    } else if (auto merged = promote_config_text(parsed_, format, "", content, *text, rules, deadline_)) {
       text = std::move(merged->content);
     }
   }
@@ -423,8 +431,8 @@ Result<std::optional<PlannedPromotionWrite>> PromotionPlanner::plan_text(const P
       base = load_base_text(job, target_text, reencrypts ? &content : nullptr);
       rules.is_base_lost = !base;
     }
-    TRY(promoted, promote_config_changes(source.format, job.target_address.name, base, content, *target_text.content,
-                                         rules, deadline_));
+    TRY(promoted, promote_config_changes(parsed_, source.format, job.target_address.name, base, content,
+                                         *target_text.content, rules, deadline_));
   } else {
     TRY(promoted, plan_whole_text(source, content, target_text, rules));
   }
@@ -444,7 +452,7 @@ Result<std::optional<PlannedPromotionWrite>> PromotionPlanner::plan_text(const P
   if (target_text.content) {
     const bool is_one_value = promoted.kept_keys == std::vector{job.target_address.name} ||
                               promoted.overridden_keys.contains(job.target_address.name);
-    TRY(config.retained_values, promoted_rows(config, source.format, promoted.content, source.format, content,
+    TRY(config.retained_values, promoted_rows(parsed_, config, source.format, promoted.content, source.format, content,
                                               is_one_value, environment_keys_, deadline_));
     std::erase_if(config.retained_values, [&](const contract::PromotedKey& row) {
       return contains_key_or_parent(promoted.overridden_keys, row.key) ||
@@ -482,7 +490,8 @@ Result<TextPromotionResult> PromotionPlanner::plan_whole_text(const Release& sou
       return TextPromotionResult{.content = {}, .matched_keep_keys = {name}, .is_config_omitted = true};
     TRYV(check_format_change(source, target_text, rules));
   }
-  TRY(TextPromotionResult promoted, promote_config_text(source.format, name, content, std::nullopt, rules, deadline_));
+  TRY(TextPromotionResult promoted,
+      promote_config_text(parsed_, source.format, name, content, std::nullopt, rules, deadline_));
   if (target_text.content && !rules.takes_conflicts && !rules.overwrite_keys.matches(name)) {
     promoted.conflicts.insert(name);
     promoted.is_unmerged = true;
@@ -492,7 +501,7 @@ Result<TextPromotionResult> PromotionPlanner::plan_whole_text(const Release& sou
 
 Result<> PromotionPlanner::mark_rows_of_draft(const TargetText& draft, const PlannedPromotionWrite& planned,
                                               PromotedConfig& config) const {
-  TRY(const auto rows, promoted_rows(config, draft.format, *draft.content, *planned.content().format,
+  TRY(const auto rows, promoted_rows(parsed_, config, draft.format, *draft.content, *planned.content().format,
                                      planned.content().text, false, environment_keys_, deadline_));
   std::set<std::string_view> promoted;
   for (const contract::PromotedKey& row : rows)
@@ -508,14 +517,13 @@ Result<> PromotionPlanner::check_format_change(const Release& source, const Targ
   const std::pair<ConfigFormat, std::string_view> texts[] = {{source.format, reveal_content(ctx_, source)},
                                                              {target_text.format, *target_text.content}};
   for (const auto& [format, content] : texts) {
-    const auto documents = can_flatten(format) ? flatten_config(format, content) : Result<FlatDocuments>();
-    if (!documents) continue;
+    const ParsedConfigPtr config = parsed_.get(format, content);
     if (!can_flatten(format) && retained_key.empty()) {
       TRY(const TextPromotionResult alone,
-          promote_config_text(format, source.address.name, content, std::nullopt, rules, deadline_));
+          promote_config_text(parsed_, format, source.address.name, content, std::nullopt, rules, deadline_));
       if (!alone.missing_keys.empty()) retained_key = alone.missing_keys.front();
     }
-    for (const FlatDocument& document : *documents) {
+    for (const FlatDocument& document : config->documents()) {
       for (const auto& [key, value, type] : document.keys)
         if (retained_key.empty() && rules.is_environment_specific(key, value) && !rules.is_force_promoted(key, value))
           retained_key = key;
@@ -539,8 +547,8 @@ Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const P
     config.result = PromotionOutcome::unchanged;
     return {};
   } else {
-    TRY(config.keys, promoted_rows(config, target->format, before, *planned.content().format, planned.content().text,
-                                   false, environment_keys_, deadline_));
+    TRY(config.keys, promoted_rows(parsed_, config, target->format, before, *planned.content().format,
+                                   planned.content().text, false, environment_keys_, deadline_));
     config.result = config.keys.empty() ? PromotionOutcome::text_changed : PromotionOutcome::keys_changed;
     // In the place of a missing value, the content has that of the source.
     const std::set<std::string> missing(config.missing.begin(), config.missing.end());

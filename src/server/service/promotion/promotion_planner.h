@@ -11,6 +11,7 @@
 #include "base/async/deadline.h"
 #include "base/result.h"
 #include "documents/keys/key_patterns.h"
+#include "documents/keys/parsed_config.h"
 #include "documents/promote/promote_text.h"
 #include "server/service/history/history_source.h"
 #include "server/service/promotion/promote.h"
@@ -84,6 +85,7 @@ class PromotionPlanner {
   KeyPatterns environment_keys_, selected_keys_;
   const encryption::Keyring* keyring_;
   const Deadline& deadline_;
+  mutable ParseCache parsed_;                    // the texts of the current job
   std::set<std::size_t> matched_keys_;           // indexes of the request's keys that were found
   std::set<std::string> used_values_;            // names of its values that were used
   std::set<std::string> matched_keep_patterns_;  // the patterns in its `keep_keys` that matched a key
