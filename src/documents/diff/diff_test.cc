@@ -124,6 +124,17 @@ TEST(DiffLines, ReplacesTheMiddleOfVeryDifferentTexts) {
   EXPECT_EQ(lines.back().kind, Kind::same);
 }
 
+TEST(DiffLines, FindsTheEqualLinesAmongThousandsOfChangedOnes) {
+  std::string before, after;
+  for (int i = 0; i < 5000; ++i) {
+    const std::string number = std::to_string(i);
+    before.append("same ").append(number).append("\nold ").append(number).append("\n");
+    after.append("same ").append(number).append("\nnew ").append(number).append("\n");
+  }
+  EXPECT_EQ(side(before, after, false), after);
+  EXPECT_EQ(std::ranges::count(all_lines(before, after), Kind::same, &DiffLine::kind), 5000);
+}
+
 TEST(UnifiedDiff, IsEmptyForEqualTexts) {
   EXPECT_EQ(unified("a\n", "a\n"), "");
 }

@@ -165,6 +165,33 @@ TEST(CopyKeys, SupportsLinesOfProperties) {
   EXPECT_EQ(copy(ConfigFormat::properties, "a=1", "b=2\nc=3\n", {"b", "c"}), "a=1\nb=2\nc=3\n");
 }
 
+TEST(CopyKeys, AddsManyKeysAtOnePlaceInTheOrderOfTheSource) {
+  const std::vector<std::string> keys{"z", "m.b", "m.c", "n.o.p", "n.q"};
+  EXPECT_EQ(copy(ConfigFormat::yaml, "m:\n  a: 1", "m: {a: 1, b: 2, c: 3}\nn: {o: {p: 4}, q: 5}\nz: 6\n", keys),
+            "m:\n  a: 1\n  b: 2\n  c: 3\nn:\n  o:\n    p: 4\n  q: 5\nz: 6\n");
+  EXPECT_EQ(
+      copy(ConfigFormat::json, R"({"m":{"a":1}})", R"({"m":{"a":1,"b":2,"c":3},"n":{"o":{"p":4},"q":5},"z":6})", keys),
+      R"({"m":{"a":1,"b":2,"c":3},"n":{"o":{"p":4},"q":5},"z":6})");
+  EXPECT_EQ(copy(ConfigFormat::toml, "[m]\na = 1", "n.x = 0\n[m]\na = 1\nb = 2\nc = 3\n", {"n.x", "m.c", "m.b"}),
+            "[m]\na = 1\nb = 2\nc = 3\n\n[n]\nx = 0\n");
+  EXPECT_EQ(copy(ConfigFormat::yaml, "m: {\n  a: 1 # one\n}\n", "m: {a: 1, b: 2, c: 3}", {"m.b", "m.c"}),
+            "m: {\n  a: 1, # one\n  b: 2,\n  c: 3\n}\n");
+}
+
+TEST(CopyKeys, RemovesAdjacentKeys) {
+  constexpr auto kLines = "{\n  \"a\": 1,\n  \"b\": 2,\n  \"c\": 3\n}\n";
+  EXPECT_EQ(copy(ConfigFormat::json, kLines, "{}", {"-b", "-c"}), "{\n  \"a\": 1\n}\n");
+  EXPECT_EQ(copy(ConfigFormat::json, kLines, "{}", {"-b", "-a"}), "{\n  \"c\": 3\n}\n");
+  EXPECT_EQ(copy(ConfigFormat::json, R"({"a":1,"b":2,"c":3,"d":4})", "{}", {"-a", "-c", "-d"}), R"({"b":2})");
+  EXPECT_EQ(copy(ConfigFormat::yaml, "l:\n- a: 1\n  b: 2\n  c: 3\n", "", {"-l[0].a", "-l[0].b"}), "l:\n- c: 3\n");
+}
+
+TEST(CopyKeys, KeepsAMapThatLosesItsKeysAndGetsOthers) {
+  EXPECT_EQ(copy(ConfigFormat::yaml, "m: # why\n  a: 1\nz: 1\n", "m: {b: 2}", {"-m.a", "m.b"}),
+            "m: # why\n  b: 2\nz: 1\n");
+  EXPECT_EQ(copy(ConfigFormat::yaml, "m: 1\nz: 1\n", "m: {b: 2}", {"-m", "m.b"}), "z: 1\nm:\n  b: 2\n");
+}
+
 TEST(CopyKeys, KeepsByteOrderMarksAndLineEnds) {
   EXPECT_EQ(copy(ConfigFormat::yaml,
                  "\xEF\xBB\xBF"

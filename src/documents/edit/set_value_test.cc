@@ -52,6 +52,37 @@ TEST(SetValue, ManyEditsHaveTheResultOfSingleOnes) {
   }
 }
 
+TEST(SetValue, ManyAdditionsAndRemovalsHaveTheResultOfSingleOnes) {
+  const std::vector<std::pair<ConfigFormat, std::string>> documents{
+      {ConfigFormat::yaml, "a: 1\nl:\n- 1\n- 2\n- 3\nm:\n  a: 1 # one\n  b: {c: 2, d: 3}\ne:\nz.a: 1"},
+      {ConfigFormat::json, R"({"a":1,"l":[1,2,3],"m":{"a":1,"b":{"c":2,"d":3}},"e":{}})"},
+      {ConfigFormat::json,
+       "{\n  \"a\": 1,\n  \"l\": [\n    1,\n    2,\n    3\n  ],\n  \"m\": {\n    \"a\": 1\n  }\n}\n"},
+      {ConfigFormat::toml, "a = 1\nl = [1, 2, 3]\n[e]\n[m]\na = 1\nb = {c = 2, d = 3}"},
+      {ConfigFormat::properties, "a=1\nl[0]=1\nl[1]=2\nm.a=1\nm.b.c=2\\"}};
+  const std::vector<std::string> added{"b",   "l[3]",  "l[4]", "m.c", "m.d", "m.b.e", "m.b.f", "n.a",
+                                       "n.b", "o.p.q", "e.a",  "e.b", "z.b", "z.c",   "a"},
+      removed{"a", "l[0]", "l[1]", "l[2]", "m.a", "m.b.c", "m.b.d", "m.b", "e"};
+  std::mt19937 random(2);
+  for (int round = 0; round < 1000; ++round) {
+    const auto& [format, content] = documents[random() % documents.size()];
+    const bool removes = random() % 2 == 0;
+    std::vector<KeyEdit> edits;
+    std::string expected = content;
+    for (auto count = 2 + random() % 6; count > 0; --count) {
+      const std::vector<std::string>& keys = removes ? removed : added;
+      KeyEdit edit{.key = keys[random() % keys.size()], .value = std::nullopt, .add_if_missing = true};
+      if (!removes) edit.value = std::to_string(count);
+      if (auto changed = edit_key(format, expected, edit)) {
+        expected = *std::move(changed);
+        edits.push_back(std::move(edit));
+      }
+    }
+    std::size_t failed = 0;
+    ASSERT_EQ(edit_keys(format, content, edits, failed).value_or("error"), expected) << "round " << round;
+  }
+}
+
 TEST(SetValue, ChangesNothingElseInYaml) {
   constexpr auto kContent =
       "# pool\n"

@@ -243,7 +243,8 @@ std::vector<Problem> lint_content(ConfigFormat format, std::string_view content,
 
 std::vector<Problem> lint_plaintext_passwords(ConfigFormat format, std::string_view content) {
   std::vector<Problem> found;
-  if (!validate_syntax(format, content)) return found;
+  // The search parses a config with keys, and finds nothing in an invalid one.
+  if (!can_flatten(format) && !validate_syntax(format, content)) return found;
   for (const TextMatch& match : find_plaintext_secrets(format, content)) {
     const LocalizedMessage reason =
         match.key.empty() ? LocalizedMessage(errors::PlainPassword{}) : errors::PlainPasswordOfKey{.key = match.key};

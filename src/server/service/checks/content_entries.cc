@@ -61,10 +61,10 @@ WorkKind select_work_kind(const contract::ListEntriesRequest& request) {
 Result<> edit_and_list(const SizeLimits& limits, contract::ContentWithEdits item, const Deadline& deadline,
                        EntryBudget& budget, contract::ContentEntries& result) {
   TRYV(validate_content_size(limits, item.content, "content"));
-  for (std::size_t index = 0; index < item.edits.size(); ++index) {
+  if (!item.edits.empty()) {
     TRYV(check_deadline(deadline));
-    result.failed_edit_index = index;
-    TRY(item.content, edit_key(item.format, item.content, item.edits[index]));
+    TRY(item.content, edit_keys(item.format, item.content, item.edits, result.failed_edit_index.emplace()));
+    result.failed_edit_index = item.edits.size() - 1;
     TRYV(validate_content_size(limits, item.content, "content"));
   }
   result.failed_edit_index.reset();
