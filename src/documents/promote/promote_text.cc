@@ -9,7 +9,7 @@
 #include "documents/diff/key_diff.h"
 #include "documents/diff/key_matching.h"
 #include "documents/edit/copy_keys.h"
-#include "documents/edit/set_value.h"
+#include "documents/edit/set_document_values.h"
 #include "documents/formats/char_set.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
@@ -297,11 +297,6 @@ std::set<std::string> find_environment_name_members(const PromotedDocument& sour
   return members;
 }
 
-struct NewValue {
-  std::size_t document = 0;
-  std::string key, value;
-};
-
 // The text of the source, with the environment-specific values of the target.
 class TextPromoter {
  public:
@@ -322,7 +317,7 @@ class TextPromoter {
     }
     if (deadline_.is_expired()) return fail(errors::CopyingKeysTimedOut{});
     TRY(out_.content, copy_keys(cache_, source_, target_, copied_, deadline_));
-    TRYV(write_values());
+    TRY(out_.content, set_document_values(source_.format(), out_.content, values_, deadline_));
     return std::move(out_);
   }
 
@@ -335,26 +330,6 @@ class TextPromoter {
     };
     select(config_rules_.keep_keys_by_document, config_rules_.keep_keys, rules_.keep_keys);
     select(config_rules_.overwrite_keys_by_document, config_rules_.overwrite_keys, rules_.overwrite_keys);
-  }
-
-  // Writes the values that the user gave: the single ones together, and then each list.
-  Result<> write_values() {
-    if (values_.empty()) return {};
-    const ParsedConfigPtr merged = cache_.get(source_.format(), out_.content);
-    std::vector<KeyEdit> edits;
-    std::erase_if(values_, [&](const NewValue& entry) {
-      const FlatKeyValue* const old = merged->index(entry.document).find(entry.key);
-      if (old == nullptr || old->type == FlatValueType::empty_list) return false;
-      edits.push_back({.key = entry.key, .value = entry.value, .document_index = entry.document});
-      return true;
-    });
-    std::size_t failed = 0;
-    TRY(out_.content, edit_keys(source_.format(), out_.content, edits, failed));
-    for (const NewValue& entry : values_) {
-      if (deadline_.is_expired()) return fail(errors::WritingValuesTimedOut{});
-      TRY(out_.content, set_document_value(source_.format(), out_.content, entry.document, entry.key, entry.value));
-    }
-    return {};
   }
 
   // Whether the key is an alias of one in `keys`.
@@ -470,7 +445,7 @@ class TextPromoter {
       const auto old = find_joined_value(*keys, key);
       if (rules_.encode_override && old && value == *override_it->second) value = rules_.encode_override(*old, value);
     }
-    values_.push_back({.document = document, .key = key, .value = std::move(value)});
+    values_.push_back({.document_index = document, .key = key, .value = std::move(value)});
     return true;
   }
 
@@ -496,7 +471,7 @@ class TextPromoter {
   TextPromotionResult out_{};
   std::optional<AliasTargetMap> aliased_keys_;  // of the source
   std::vector<KeyCopySpec> copied_;
-  std::vector<NewValue> values_;
+  std::vector<DocumentValue> values_;
 };
 
 // Copies the selected keys of `merged` into the text of the target.

@@ -20,7 +20,7 @@
 #include "documents/diff/key_diff.h"
 #include "documents/diff/key_matching.h"
 #include "documents/edit/copy_keys.h"
-#include "documents/edit/set_value.h"
+#include "documents/edit/set_document_values.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/text_values.h"
@@ -409,12 +409,13 @@ Result<KeptPasswords> keep_current_passwords(const RequestContext& ctx, const Hi
   std::string content = earlier;
   if (can_flatten(target->format)) {
     const AliasTargetMap repeated = find_aliased_keys(target->format, content);
+    std::vector<DocumentValue> values;
     for (const OldPassword& entry : passwords) {
-      if (deadline.is_expired()) return fail(errors::CompareTimeout{});
-      if (repeated.contains({entry.old.document, entry.old.key})) continue;  // it follows its anchor
-      content = set_document_value(target->format, content, entry.old.document, entry.old.key, entry.replacement)
-                    .value_or(content);
+      if (!repeated.contains({entry.old.document, entry.old.key}))  // An alias follows its anchor.
+        values.push_back({entry.old.document, entry.old.key, entry.replacement});
     }
+    content = set_document_values(target->format, content, values, deadline).value_or(content);
+    if (deadline.is_expired()) return fail(errors::CompareTimeout{});
   } else {
     content = substitute_passwords(earlier, passwords);
   }
