@@ -127,7 +127,7 @@ TEST(FirstPromotion, DecidesAListOfValuesAndARuleAsAWhole) {
   const ThreeTexts texts{std::nullopt, "l: [a]\nm: [a, b]\nn: [a]\ntargeting:\n  a: 1\n",
                          "l:\n- a  # why\n- own\nm: [a]\ntargeting:\n  b: 1\n"};
   EXPECT_THAT(texts.promote().conflicts, ElementsAre("l", "m", "targeting"));
-  EXPECT_EQ(texts.merged({"m"}, {"l", "targeting"}), "l:\n- a  # why\n- own\nm: [a, b]\ntargeting:\n  b: 1\nn: [a]\n");
+  EXPECT_EQ(texts.merged({"m"}, {"l", "targeting"}), "l:\n- a  # why\n- own\nm: [a, b]\nn: [a]\ntargeting:\n  b: 1\n");
 }
 
 TEST(FirstPromotion, KeepsWhatOnlyTheTargetHasUnlessThatIsTaken) {
