@@ -13,8 +13,10 @@ namespace cc::node {
 namespace {
 
 // A batch for many commits costs little more than one for a single commit, and skips the releases that are already
-// replaced. Queries scan what the index does not have yet.
-constexpr std::chrono::milliseconds kIndexBatchDelay{500};
+// replaced. So the longer a batch has taken, the longer the next one waits. Queries scan what the index does not have
+// yet.
+constexpr std::chrono::milliseconds kMinIndexBatchDelay{500}, kMaxIndexBatchDelay{3000};
+constexpr int kIndexBatchDelayFactor = 20;
 constexpr std::chrono::seconds kIndexRetryDelay{5};
 
 }  // namespace
@@ -46,13 +48,14 @@ void run_search_index_updater(const Settings& settings, EventNotifier& commit_no
     has_failed = false;
     search_index_lag = progress->pending_entry_count;
     if (progress->pending_entry_count != 0) continue;
+    const auto elapsed = std::chrono::ceil<std::chrono::milliseconds>(steady_clock::now() - started_at);
     if (progress->is_rebuilding) {
       // Nobody waits for the new index, and any publisher can cause one to be built. So it gets half of the time.
-      interruptible_sleep(std::chrono::ceil<std::chrono::milliseconds>(steady_clock::now() - started_at), stop);
+      interruptible_sleep(elapsed, stop);
       continue;
     }
     commit_notifier.wait_for_notification(seen_count, std::chrono::minutes(1), stop);
-    interruptible_sleep(kIndexBatchDelay, stop);
+    interruptible_sleep(std::clamp(elapsed * kIndexBatchDelayFactor, kMinIndexBatchDelay, kMaxIndexBatchDelay), stop);
   }
 }
 
