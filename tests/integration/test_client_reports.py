@@ -12,7 +12,7 @@ import pytest
 from harness.accounts import make_key
 from harness.apollo import signature
 from harness.changes import read, start_gray
-from harness.client import Client, releases_path
+from harness.client import Client, config_path, releases_path
 from harness.encryption import encrypt
 from harness.node import Node, wait_until
 
@@ -144,6 +144,22 @@ def test_a_query_names_the_passwords_that_spring_could_change(admin, app, addres
     # Spring's protocol merges the configs to name them, so it refuses this key as it does for a read.
     response = reader.report(403 if isinstance(reader, Spring) else 200, members={"query": True}, received="")
     assert not response.json().get("passwords")
+
+
+@pytest.mark.parametrize("event", ["publish", "delete"])
+def test_a_query_names_the_passwords_of_what_was_replaced_after_the_read(admin, app, address, reader, event):
+    def ask(received):
+        passwords = reader.report(members={"query": True}, received=received).json()["passwords"]
+        return [base64.urlsafe_b64decode(each + "==").decode() for each in passwords]
+
+    admin.publish(address, f"password={encrypt(admin, f'dev/{app}', 'k9${x:y}T2')}\n")
+    received = reader.read()
+    admin.publish(address, "retries=2\n")
+    if event == "delete":
+        admin.delete(config_path(address), expect=200)
+    else:
+        assert ask(reader.read()) == []
+    assert ask(received) == ["k9${x:y}T2"]
 
 
 def find_instance(admin, address):

@@ -33,8 +33,10 @@ Task<http::Response> accept_client_report(service::ServiceContext& services, con
                                           std::span<const service::FollowedConfigs> followed) {
   if (report.is_query) {
     const bool is_rollback = co_await service::includes_rollback(services, ctx, followed);
+    const auto revealed = co_await service::reveal_passwords_with_placeholders(services, ctx, followed);
+    if (!revealed) co_return http::Response::error(503, revealed.error(), request.request_id);
     boost::json::array passwords;
-    for (const std::string& password : service::reveal_passwords_with_placeholders(services, ctx, followed))
+    for (const std::string& password : *revealed)
       passwords.emplace_back(to_base64url(password));
     co_return http::Response::json(
         200, fmt::format(R"({{"rollback":{},"passwords":{}}})", is_rollback, boost::json::serialize(passwords)));
