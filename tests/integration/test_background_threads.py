@@ -2,6 +2,7 @@
 
 import pytest
 
+from harness import changes
 from harness.client import log_in, releases_path
 from harness.frozen_threads import frozen_threads
 from harness.zip_files import make_zip
@@ -33,6 +34,14 @@ def test_rollbacks_finish_while_all_other_work_is_stuck(node, admin):
         assert admin.read(ADDRESS).body == b"a: 3\n"
         admin.post(releases_path(ADDRESS), query={"rollback": 1}, expect=(200, 201))
         assert admin.read(ADDRESS).body == b"a: 1\n"
+
+
+def test_pause_and_stop_finish_while_all_other_work_is_stuck(node, admin):
+    steps = {"percents": [10, 100], "interval": "1h"}
+    gray = changes.start_gray(admin, ADDRESS, "a: 4\n", name="canary", steps=steps)
+    with frozen_threads(node, "cc-bulk", "cc-background", "cc-large-read", *SHARED_WORKERS):
+        assert changes.pause(admin, gray).json()["state"] == "paused"
+        assert changes.stop(admin, gray).json()["state"] == "stopped"
 
 
 def test_bulk_work_uses_no_thread_of_other_requests(node, admin):

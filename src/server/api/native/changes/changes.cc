@@ -10,6 +10,7 @@
 #include "server/service/changes/change_queries.h"
 #include "server/service/changes/publish_preview.h"
 #include "server/service/changes/targeting.h"
+#include "server/service/run_on_worker.h"
 #include "store/state/errors.h"
 
 namespace cc::api::native {
@@ -96,6 +97,14 @@ Task<Result<ChangeReply>> handle_change_action(ServiceContext& services, const R
   co_return co_await reply_with_change(services, ctx, co_await action(services, ctx, std::move(request)));
 }
 
+// Reading the change for the response must not wait for other work either.
+template <auto action>
+Task<Result<ChangeReply>> handle_urgent_change_action(ServiceContext& services, const RequestContext& ctx,
+                                                      contract::StopChangeRequest request) {
+  const service::UrgentScope urgent(ctx);
+  co_return co_await handle_change_action<action>(services, ctx, std::move(request));
+}
+
 }  // namespace
 
 void add_change_routes(RouteRegistry& routes) {
@@ -113,10 +122,10 @@ void add_change_routes(RouteRegistry& routes) {
   routes.add_route(contract::kUpdateChange, handle_update_change, {.json_limits = limits});
   routes.add_route(contract::kReviewChange, handle_review_change, {.json_limits = audience_limits});
   routes.add_route(contract::kPublishChange, handle_publish_change, {.json_limits = audience_limits});
-  routes.add_route(contract::kPauseChange, handle_change_action<service::pause_change>,
+  routes.add_route(contract::kPauseChange, handle_urgent_change_action<service::pause_change>,
                    {.cost = http::HandlerCost::urgent});
   routes.add_route(contract::kResumeChange, handle_change_action<service::resume_change>);
-  routes.add_route(contract::kStopChange, handle_change_action<service::stop_change>,
+  routes.add_route(contract::kStopChange, handle_urgent_change_action<service::stop_change>,
                    {.cost = http::HandlerCost::urgent});
 }
 
