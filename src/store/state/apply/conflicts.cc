@@ -77,6 +77,11 @@ Result<> check_read_condition(ApplyContext& context, const log::PublishConfigs::
     const auto latest_release = find_latest_release(context, text);
     return check(text, latest_release ? latest_release->revision : 0);
   }
+  // Revisions grow with the IDs of the releases, so one of them answers for a whole environment. No key has this byte.
+  const Revision latest = context.db.query_uint(
+      "SELECT revision FROM release WHERE id = (SELECT max(release) FROM config WHERE key >= ? AND key < ?)", text,
+      text + '\xff');
+  if (latest <= condition.revision()) return {};
   RowCursor rows = context.db.query(
       "SELECT c.key, r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key >= ? ORDER BY c.key",
       text);

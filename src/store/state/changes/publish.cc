@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include <unordered_map>
 #include <utility>
@@ -482,30 +483,22 @@ Result<> plan_change(ApplyContext& context, PlannedChange& planned, const Commit
   std::unreachable();
 }
 
-// Fills in PlannedChange::undone. The releases are read in the order in which they are stored.
-void find_undone_changes(ApplyContext& context, std::span<PlannedChange> changes, const Commit& commit) {
-  std::vector<std::pair<std::uint64_t, PlannedChange*>> releases;
-  for (PlannedChange& planned : changes) {
-    if (planned.effect != Effect::publish || !is_rollback(context, planned)) continue;
-    for (const PlannedRelease* const plan : planned.plans) {
-      if (plan->unchanged || !plan->before) continue;
-      // The leader's rollback restores no release if it keeps later changes.
-      if (commit.failure != nullptr && !plan->release.rolled_back_from) {
-        ++planned.undone[commit.failure->number()];
-        continue;
-      }
-      const ReleaseNumber target = plan->release.rolled_back_from.value_or(plan->before->number);
-      RowCursor rows =
-          context.db.query("SELECT id FROM release WHERE config = ?1 AND version >= ?2 AND (version > ?2 OR id = ?3)",
-                           plan->before->config_id, target, plan->before->release_id);
-      while (rows.next())
-        releases.emplace_back(rows.get_uint(0), &planned);
+// Fills in PlannedChange::undone.
+void find_undone_changes(ApplyContext& context, PlannedChange& planned, const Commit& commit) {
+  if (planned.effect != Effect::publish || !is_rollback(context, planned)) return;
+  for (const PlannedRelease* const plan : planned.plans) {
+    if (plan->unchanged || !plan->before) continue;
+    // The leader's rollback restores no release if it keeps later changes.
+    if (commit.failure != nullptr && !plan->release.rolled_back_from) {
+      ++planned.undone[commit.failure->number()];
+      continue;
     }
-  }
-  std::ranges::sort(releases);
-  for (const auto& [id, planned] : releases) {
-    if (RowCursor rows = context.db.query("SELECT change FROM release WHERE id = ?", id); rows.next())
-      ++planned->undone[rows.get_uint(0)];
+    const ReleaseNumber target = plan->release.rolled_back_from.value_or(plan->before->number);
+    RowCursor rows =
+        context.db.query("SELECT change FROM release WHERE config = ?1 AND version >= ?2 AND (version > ?2 OR id = ?3)",
+                         plan->before->config_id, target, plan->before->release_id);
+    while (rows.next())
+      ++planned.undone[rows.get_uint(0)];
   }
 }
 
@@ -709,13 +702,36 @@ bool has_live_release(Database& db, const Change& change) {
       change.first_release_id, change.edit_count, change.number);
 }
 
+// Returns the change if it is published. Most have neither stored edits nor evidence, and get only the members that
+// their rollback records, because the rollback of an environment reads many thousands.
+std::optional<Change> find_change_to_undo(Database& db, ChangeNumber number, bool needs_all_members) {
+  RowCursor row = db.query(
+      "SELECT evidence <> '' OR EXISTS (SELECT 1 FROM change_edit WHERE change = ?1), environment, application, title, "
+      "author, revision, first_release, edit_count FROM change WHERE number = ?1 AND state = 'published'",
+      number);
+  if (!row.next()) return std::nullopt;
+  if (needs_all_members || row.get_bool(0)) return find_change(db, number);
+  std::optional<Change> change(std::in_place);
+  change->number = number;
+  change->state = ChangeState::published;
+  change->environment = row.get_string_view(1);
+  change->application = row.get_string_view(2);
+  change->title = row.get_string_view(3);
+  change->author = row.get_string_view(4);
+  change->revision = row.get_uint(5);
+  change->first_release_id = row.get_uint(6);
+  change->edit_count = row.get_uint(7);
+  return change;
+}
+
 void mark_rolled_back(ApplyContext& context, const UndoneChange& undone, const log::StopChange* failure) {
-  std::optional<Change> change = find_change(context.db, undone.number);
-  if (!change || change->state != ChangeState::published) return;
+  const bool has_failed = failure != nullptr && failure->number() == undone.number;
+  std::optional<Change> change = find_change_to_undo(context.db, undone.number, has_failed);
+  if (!change) return;
   if (undone.replaced_release_count != change->edit_count && has_live_release(context.db, *change)) return;
   set_state(context, *change, ChangeState::rolled_back);
   change->rolled_back_by = undone.rollback;
-  if (failure != nullptr && failure->number() == undone.number) {
+  if (has_failed) {
     update_evidence(context, *change, failure->evidence());
     record_failure(context, *change, parse_stop(failure->stop()).value_or(Stop()), failure->encrypted_report());
   }
@@ -772,8 +788,8 @@ Result<> commit_changes(ApplyContext& context, std::span<PlannedRelease> plans, 
   for (PlannedChange& planned : changes) {
     TRYV(plan_change(context, planned, commit));
     report_plan(context, planned);
+    find_undone_changes(context, planned, commit);
   }
-  find_undone_changes(context, changes, commit);
 
   // Imported history goes first, because the releases of a change need consecutive IDs.
   for (PlannedChange& planned : changes) {
@@ -795,8 +811,12 @@ Result<> commit_changes(ApplyContext& context, std::span<PlannedRelease> plans, 
 
   // Callers expect the results in the order of their items.
   if (auto& results = *context.outcome.mutable_published(); !positions.empty()) {
-    std::sort(results.pointer_begin(), results.pointer_end(),
-              [&](const auto* a, const auto* b) { return positions.at(a->address()) < positions.at(b->address()); });
+    std::vector<std::pair<std::size_t, log::PublishResult*>> ordered;
+    ordered.reserve(static_cast<std::size_t>(results.size()));
+    for (log::PublishResult& result : results)
+      ordered.emplace_back(positions.at(result.address()), &result);
+    std::ranges::stable_sort(ordered, {}, &decltype(ordered)::value_type::first);
+    std::ranges::copy(std::views::values(ordered), results.pointer_begin());
   }
   return {};
 }
