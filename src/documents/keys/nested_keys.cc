@@ -1,7 +1,6 @@
 #include "documents/keys/nested_keys.h"
 
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -9,6 +8,7 @@
 #include <vector>
 
 #include <boost/json.hpp>
+#include <boost/unordered/unordered_flat_map.hpp>
 
 #include "base/text/text.h"
 #include "documents/keys/errors.h"
@@ -106,7 +106,7 @@ class PlaceholderResolver {
 };
 
 KeyLookup make_key_lookup(const FlatKeyValues& keys) {
-  std::map<std::string_view, const FlatKeyValue*> by_name;
+  boost::unordered_flat_map<std::string_view, const FlatKeyValue*> by_name(keys.size());
   for (const FlatKeyValue& entry : keys)
     by_name.emplace(entry.key, &entry);
   return [by_name = std::move(by_name)](std::string_view key) {
@@ -119,8 +119,9 @@ struct NestedNode {
   std::size_t entry = 0;  // the index of its key, or of the first key below it
   bool is_value = false, is_list = false;
   std::vector<std::pair<std::string_view, std::unique_ptr<NestedNode>>> items{};
-  std::map<std::string_view, NestedNode*> by_name{};
 };
+// By their parent and their name.
+using NestedChildren = boost::unordered_flat_map<std::pair<const NestedNode*, std::string_view>, NestedNode*>;
 
 struct KeyPart {
   std::string_view name;
@@ -150,14 +151,15 @@ std::vector<KeyPart> split_key_parts(std::string_view key) {
 }
 
 // Returns false, and changes nothing, if the key conflicts with an existing one.
-bool try_insert_nested(NestedNode& root, const std::vector<KeyPart>& parts, std::size_t entry) {
+bool try_insert_nested(NestedNode& root, NestedChildren& children, const std::vector<KeyPart>& parts,
+                       std::size_t entry) {
   if (parts.empty() || parts.size() > kMaxLevels) return false;
   NestedNode* node = &root;
   std::size_t known = 0;
   for (; known < parts.size(); ++known) {
-    const auto next = node->by_name.find(parts[known].name);
+    const auto next = children.find({node, parts[known].name});
     if (node->is_value || (node != &root && node->is_list != parts[known].is_index)) return false;
-    if (next == node->by_name.end()) break;
+    if (next == children.end()) break;
     node = next->second;
   }
   if (known == parts.size() || (node == &root && parts[known].is_index)) return false;
@@ -168,7 +170,7 @@ bool try_insert_nested(NestedNode& root, const std::vector<KeyPart>& parts, std:
   for (; known < parts.size(); ++known) {
     node->is_list = parts[known].is_index;
     NestedNode* const child = node->items.emplace_back(parts[known].name, std::make_unique<NestedNode>()).second.get();
-    node->by_name.emplace(parts[known].name, child);
+    children.try_emplace({node, parts[known].name}, child);
     node = child;
     node->entry = entry;
   }
@@ -178,28 +180,29 @@ bool try_insert_nested(NestedNode& root, const std::vector<KeyPart>& parts, std:
 
 // The result points into `keys`. Of equal keys, the last one is used.
 NestedNode nest(const std::vector<std::string_view>& keys) {
-  std::map<std::string_view, std::size_t> last;
+  boost::unordered_flat_map<std::string_view, std::size_t> last(keys.size());
   for (std::size_t i = 0; i < keys.size(); ++i)
     last[keys[i]] = i;
   // Where a part of the key has a value of its own, the rest stays with it.
   const auto split_key = [&](std::string_view key) {
     std::vector<KeyPart> parts = split_key_parts(key);
     for (std::size_t i = 0; i + 1 < parts.size(); ++i) {
-      if (parts[i].is_index || !last.contains({key.begin(), parts[i].name.end()})) continue;
+      if (parts[i].is_index || !last.contains(std::string_view(key.begin(), parts[i].name.end()))) continue;
       parts[i].name = {parts[i].name.begin(), key.end()};
       parts.resize(i + 1);
     }
     return parts;
   };
   NestedNode root;
+  NestedChildren children(keys.size());
   std::vector<std::size_t> postponed;
   for (std::size_t i = 0; i < keys.size(); ++i) {
-    if (last[keys[i]] == i && !try_insert_nested(root, split_key(keys[i]), i)) postponed.push_back(i);
+    if (last[keys[i]] == i && !try_insert_nested(root, children, split_key(keys[i]), i)) postponed.push_back(i);
   }
   // The items of a list can be written in any order.
   std::ranges::sort(postponed, {}, [&](std::size_t i) { return std::pair(keys[i].size(), keys[i]); });
   for (const std::size_t i : postponed) {
-    if (!try_insert_nested(root, split_key(keys[i]), i))
+    if (!try_insert_nested(root, children, split_key(keys[i]), i))
       root.items.emplace_back(keys[i], std::make_unique<NestedNode>(NestedNode{.entry = i, .is_value = true}));
   }
   return root;

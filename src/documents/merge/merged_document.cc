@@ -6,11 +6,13 @@
 #include <list>
 #include <map>
 #include <ranges>
-#include <unordered_map>
+#include <span>
 #include <unordered_set>
 #include <utility>
 
+#include <boost/container/small_vector.hpp>
 #include <boost/json.hpp>
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <fmt/format.h>
 
 #include "base/text/lower_case.h"
@@ -37,6 +39,29 @@ struct DataNode {
   std::size_t position = 0;          // Among the values of its document.
   FlatValueType type = FlatValueType::text;
   bool is_variable = false;
+};
+
+// Finds the nodes that have a name, in the order in which they were added.
+class DataNodeIndex {
+ public:
+  // The result is valid until the next change.
+  std::span<DataNode* const> find(std::string_view name) const {
+    const auto found = nodes_.find(name);
+    if (found == nodes_.end()) return {};
+    return {found->second.data(), found->second.size()};
+  }
+  bool contains(std::string_view name) const { return !find(name).empty(); }
+
+  void add(std::string_view name, DataNode& node) { nodes_[names_.copy(name)].push_back(&node); }
+  // REQUIRES: The node was added with this name.
+  void remove(std::string_view name, const DataNode& node) {
+    auto& nodes = nodes_.at(name);
+    nodes.erase(std::ranges::find(nodes, &node));
+  }
+
+ private:
+  NodeArena names_;
+  boost::unordered_flat_map<std::string_view, boost::container::small_vector<DataNode*, 1>> nodes_;
 };
 
 // Returns the flat key of a member or an item, as for_each_key() does.
@@ -208,9 +233,9 @@ class DataMerger {
   // In one document, "a.b" and "a": {"b"} are different members. A later one replaces the one that is written alike.
   DataNode* find_member(const DataNode& map, const std::string& key) const {
     DataNode* found = nullptr;
-    for (auto [at, end] = by_key_.equal_range(key); at != end; ++at) {
-      if (at->second->parent == &map) return at->second;
-      if (found == nullptr && at->second->document != document_) found = at->second;
+    for (DataNode* const node : by_key_.find(key)) {
+      if (node->parent == &map) return node;
+      if (found == nullptr && node->document != document_) found = node;
     }
     return found;
   }
@@ -219,8 +244,8 @@ class DataMerger {
   DataNode* find_other_spelling(const std::string& key, const Place& place) const {
     if (!matches_spellings_ || is_key_value_format(format_)) return nullptr;
     DataNode* found = nullptr;
-    for (auto [at, end] = by_spelling_.equal_range(normalize_key_spelling(key, "-_.")); at != end; ++at) {
-      DataNode& node = *at->second;
+    for (DataNode* const candidate : by_spelling_.find(normalize_key_spelling(key, "-_."))) {
+      DataNode& node = *candidate;
       if (is_key_value_format(node.format) || !can_respell(node) ||
           normalize_key_spelling(node.flat_key, "-_") != normalize_key_spelling(key, "-_"))
         continue;
@@ -237,8 +262,9 @@ class DataMerger {
   // Gives the scalars of the current document to the variables and properties with other spellings, and the reverse.
   void set_other_spellings() {
     for (const SetScalar& scalar : std::exchange(set_scalars_, {})) {
-      for (auto [at, end] = by_spelling_.equal_range(scalar.spelling); at != end; ++at) {
-        DataNode& node = *at->second;
+      // Replacing a value that is not a map by a scalar leaves the index as it is.
+      for (DataNode* const candidate : by_spelling_.find(scalar.spelling)) {
+        DataNode& node = *candidate;
         if (node.value.kind != NodeKind::map && can_respell(node) &&
             (is_key_value_format(format_) || is_key_value_format(node.format)))
           set(node, *scalar.value, false, scalar.written_key);
@@ -272,8 +298,8 @@ class DataMerger {
     member.flat_key = std::move(key);
     member.parent = &map;
     DataNode& added = map.items.emplace_back(std::move(member));
-    by_key_.emplace(added.flat_key, &added);
-    if (matches_spellings_) by_spelling_.emplace(std::move(spelling), &added);
+    by_key_.add(added.flat_key, added);
+    if (matches_spellings_) by_spelling_.add(spelling, added);
     const auto position = std::prev(map.items.end());
     set(added, from, false, written_key);
     // All its members have replaced values that are written in another way.
@@ -308,12 +334,8 @@ class DataMerger {
 
   void unindex(const DataNode& node) {
     if (node.parent == nullptr) return;
-    const auto erase = [&](auto& index, const auto& key) {
-      const auto [begin, end] = index.equal_range(key);
-      index.erase(std::find_if(begin, end, [&](const auto& entry) { return entry.second == &node; }));
-    };
-    erase(by_key_, node.flat_key);
-    if (matches_spellings_) erase(by_spelling_, normalize_key_spelling(node.flat_key, "-_."));
+    by_key_.remove(node.flat_key, node);
+    if (matches_spellings_) by_spelling_.remove(normalize_key_spelling(node.flat_key, "-_."), node);
   }
 
   void clear(DataNode& node) {
@@ -334,10 +356,11 @@ class DataMerger {
   NodeArena arena_;
   EnvExpander expander_;
   DataNode root_;
-  std::multimap<std::string_view, DataNode*> by_key_;
-  std::multimap<std::string, DataNode*> by_spelling_;  // The members that are in no list, if `matches_spellings_`.
-  std::vector<SetScalar> set_scalars_;                 // Those of the current document that have other spellings.
-  std::unordered_map<const DocumentNode*, std::string_view> written_keys_;  // By value, of the current flat file.
+  DataNodeIndex by_key_;
+  DataNodeIndex by_spelling_;           // The members that are in no list, if `matches_spellings_`.
+  std::vector<SetScalar> set_scalars_;  // Those of the current document that have other spellings.
+  boost::unordered_flat_map<const DocumentNode*, std::string_view>
+      written_keys_;  // By value, of the current flat file.
   std::span<const MergeInput> inputs_;
   const bool names_keys_ = false;
   bool matches_spellings_ = false;
@@ -468,10 +491,12 @@ Result<MergedKeys> merge_keys(std::span<const MergeInput> documents, EnvExpander
   collect_leaves(merger.root(), leaves);
   std::ranges::stable_sort(leaves, {}, [](const DataNode* leaf) { return std::pair(leaf->document, leaf->position); });
   // "a.b" and "a": {"b"} have one flat key.
-  std::unordered_map<std::string_view, const DataNode*> last;
+  boost::unordered_flat_map<std::string_view, const DataNode*> last(leaves.size());
   for (const DataNode* const leaf : leaves)
     last[leaf->key] = leaf;
   MergedKeys merged;
+  merged.keys.reserve(last.size());
+  merged.origins.reserve(last.size());
   for (const DataNode* const leaf : leaves) {
     if (last.at(leaf->key) != leaf) continue;
     merged.keys.push_back({leaf->key, std::string(leaf->value.has_scalar_value() ? leaf->value.text : ""), leaf->type});
@@ -494,7 +519,7 @@ KeyNames find_values_with_secret_placeholders(const MergedKeys& merged) {
   KeyNames values;
   if (merged.secret_keys.empty()) return values;
   const FlatKeyValues keys = merged.with_literals_escaped();
-  std::unordered_map<std::string_view, const FlatKeyValue*> by_name;
+  boost::unordered_flat_map<std::string_view, const FlatKeyValue*> by_name;
   for (const FlatKeyValue& entry : keys)
     by_name.emplace(entry.key, &entry);
   bool uses_secret = false;
