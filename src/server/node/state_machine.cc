@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "base/mutex.h"
 #include "base/system/resources.h"
@@ -110,9 +111,19 @@ Result<> StateMachine::add_all_releases(StateUpdate& update, LoadErrorCallback o
 }
 
 Result<identity::UserDirectoryPtr> StateMachine::read_user_directory(bool full_reload) {
-  TRY(auto identity_update,
-      state_.take_identity_update(full_reload || !user_directory_ || user_directory_keyring_ != keyring_));
+  const bool is_continued = !full_reload && user_directory_ && user_directory_keyring_ == keyring_;
+  TRY(auto identity_update, state_.take_identity_update(!is_continued));
+  // Each edit of a team or an application brings all access keys, and decrypting them again would cost most.
+  std::vector<std::pair<AccessKey*, const AccessKey*>> unchanged_keys;
+  for (AccessKey& key : identity_update.data.access_keys) {
+    const AccessKey* const known = is_continued ? user_directory_->access_keys().find(key.id) : nullptr;
+    if (known == nullptr || known->revision != key.revision || known->token.empty() || key.token.empty()) continue;
+    key.token.clear();
+    unchanged_keys.emplace_back(&key, known);
+  }
   if (keyring_) service::decrypt_credentials(*keyring_, identity_update.data);
+  for (const auto& [key, known] : unchanged_keys)
+    key->token = known->token;
   user_directory_ = service::update_user_directory(std::move(identity_update), auth_policy_, user_directory_);
   user_directory_keyring_ = keyring_;
   return user_directory_;
