@@ -13,7 +13,7 @@ from harness.conformance.subjects import LIBRARIES, Program, build
 
 # The server merges, so a library sees little of a format. The list fills a field, and the others are unused keys.
 _SHAPES = [
-    *(shape for shape in SHAPES if str(shape) in ("yaml", "properties")),
+    *(shape for shape in SHAPES if str(shape) in ("yaml", "properties", "yaml, one wide map")),
     Shape("json", "a list of hosts", '"$word-$value"', None, '{"hosts": [', ",\n", "]}\n"),
 ]
 
