@@ -34,8 +34,8 @@ struct KeyEdit {
 // replace a list or a map, or the key is in several documents, or is inside an alias.
 Result<std::string> edit_key(ConfigFormat format, std::string_view content, const KeyEdit& edit);
 
-// Has the result of calling edit_key() for each edit in turn, but replaces many existing values with one parse. After a
-// failure, `failed` is the index of the edit.
+// Has the result of calling edit_key() for each edit in turn, but makes independent edits with one parse. New tables
+// of TOML may come in another order. After a failure, `failed` is the index of the edit.
 Result<std::string> edit_keys(ConfigFormat format, std::string_view content, std::span<const KeyEdit> edits,
                               std::size_t& failed);
 

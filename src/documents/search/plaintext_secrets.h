@@ -16,8 +16,8 @@ inline constexpr std::size_t kMaxPlaintextSecretMatches = 100;  // per document
 bool should_report_as_secret(std::string_view key, std::string_view value);
 
 // Returns up to kMaxPlaintextSecretMatches matches in line order. A match has its key, if any, but never the line's
-// text. This is a heuristic based on key names and the shape of values. Takes near-linear time. requires: `content`
-// passes validate_syntax()
+// text. This is a heuristic based on key names and the shape of values. Takes near-linear time. Invalid content with
+// keys has no matches. requires: XML passes validate_syntax()
 std::vector<TextMatch> find_plaintext_secrets(ConfigFormat format, std::string_view content);
 
 }  // namespace cc
