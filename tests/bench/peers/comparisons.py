@@ -136,7 +136,9 @@ class Contest:
 
     def compare(self, title, index, bars):
         for description, ours in self.figures[0].items():
-            yield compare(f"{title}: {description}", ours, self.figures[index][description], **bars.get(description, {}))
+            yield compare(
+                f"{title}: {description}", ours, self.figures[index][description], **bars.get(description, {})
+            )
 
 
 def compare_beyond_sync(contest, directory):

@@ -26,7 +26,9 @@ def measure_import(directory, options):
         server.start()
         loads.create_configs(server, NacosProtocol, configs)
         # A load returns when the server is idle, so only the first one meets the work that the import has left.
-        figures = [Figure([loads.read(server, NacosProtocol, configs, 3 * options.seconds).rate], "/s") for _ in range(2)]
+        figures = [
+            Figure([loads.read(server, NacosProtocol, configs, 3 * options.seconds).rate], "/s") for _ in range(2)
+        ]
     return [compare(f"spread reads right after creating {configs:,} configs, against at rest", *figures, minimum=0.9)]
 
 
