@@ -19,6 +19,7 @@
 #include "documents/keys/parsed_config.h"
 #include "documents/keys/value_kind.h"
 #include "documents/promote/splice_lines.h"
+#include "documents/promote/text_conventions.h"
 
 namespace cc {
 namespace {
@@ -357,6 +358,10 @@ Result<TextPromotionResult> promote_config_changes(ParseCache& cache, ConfigForm
                                                    std::optional<std::string_view> base, std::string_view source,
                                                    std::string_view target, PromotionRules rules,
                                                    const Deadline& deadline) {
+  const PromotionTexts unified = unify_text_conventions(base, source, target);
+  base = unified.base;
+  source = unified.source;
+  target = unified.target;
   rules.may_remove_documents = true;
   if (!can_flatten(format) && (rules.overrides.contains(config_name) || !rules.selected_keys.empty()))
     return promote_config_text(cache, format, config_name, source, target, rules, deadline);

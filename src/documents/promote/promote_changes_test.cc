@@ -44,6 +44,24 @@ TEST(PromoteChanges, TakesOnlyWhatTheSourceHasChanged) {
   EXPECT_THAT(texts.merged({"replicas"}), testing::StartsWith("replicas: 2"));
 }
 
+TEST(PromoteChanges, MergesTextsThatWereSavedWithOtherLineEndsOrAByteOrderMark) {
+  const std::string_view base = "r:\n- name: a\n- name: b\n- name: c\n";
+  EXPECT_EQ((ThreeTexts{base, "r:\n- name: z\n- name: a\n- name: c\n",
+                        "r:\r\n- name: a\r\n- name: b\r\n- name: p\r\n- name: c\r\n"}
+                 .merged()),
+            "r:\r\n- name: z\r\n- name: a\r\n- name: p\r\n- name: c\r\n");
+  const std::string_view marked = "\uFEFF<c>\n<!-- prod -->\n<a>1</a>\n<p>1</p>\n</c>\n";
+  EXPECT_EQ((ThreeTexts{std::nullopt, "<c>\n<a>1</a>\n</c>\n", marked, ConfigFormat::xml}.merged()), marked);
+  EXPECT_EQ((ThreeTexts{std::nullopt, "\uFEFFPASSWORD=aaa111\r\n", "PASSWORD=bbb222\n", ConfigFormat::text}.merged()),
+            "PASSWORD=bbb222\n");
+}
+
+TEST(PromoteChanges, TakesLineEndsThatTheSourceHasChanged) {
+  EXPECT_EQ(
+      (ThreeTexts{"\uFEFFone\r\ntwo\r\n", "one\ntwo\n", "\uFEFFone\r\ntwo\r\nown\r\n", ConfigFormat::text}.merged()),
+      "one\ntwo\nown\n");
+}
+
 TEST(PromoteChanges, MergesValuesOnOneLine) {
   EXPECT_EQ((ThreeTexts{R"({"a": 1, "b": 1, "l": [{"id": "x"}]})", R"({"a": 1, "b": 2, "l": [{"id": "x"}]})",
                         R"({"a": 9, "b": 1, "l": [{"id": "y"}]})", ConfigFormat::json}
