@@ -479,6 +479,12 @@ def test_set_removes_keys_and_keeps_the_rest(run, admin, address):
     assert run("get", address).stdout == "# the pool\npool:\n  size: 6\n"
 
 
+def test_set_removes_the_items_that_had_these_indexes(run, admin, address):
+    admin.publish(address, "l:\n" + "".join(f"- i{index}\n" for index in range(12)))
+    run("set", address, *(f"--unset=l[{index}]" for index in (0, 1, 10, 9)))
+    assert run("get", address).stdout == "l:\n" + "".join(f"- i{index}\n" for index in (*range(2, 9), 11))
+
+
 def test_set_removes_the_last_key_only_with_empty(run, admin, address):
     admin.publish(address, b"a: 1\n")
     assert "--empty" in run("set", address, "--unset", "a", expect=1).stderr

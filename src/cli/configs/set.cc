@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cstring>
 #include <optional>
 #include <utility>
 
@@ -216,7 +217,11 @@ Result<> set_values(Session& session, const SetOptions& options) {
       assignments.push_back({std::string(trim(key)), std::string(key.ends_with(' ') ? trim(value) : value)});
     }
   }
-  for (const std::string& key : options.unset)
+  // Removing an item of a list renumbers the later ones, so those go first.
+  std::vector<std::string> removed = options.unset;
+  std::ranges::sort(removed,
+                    [](const std::string& a, const std::string& b) { return ::strverscmp(a.c_str(), b.c_str()) > 0; });
+  for (const std::string& key : removed)
     assignments.push_back({key, std::nullopt});
   if (addresses.empty() || assignments.empty())
     return usage_error(tr("specify configs and values: CONFIG… KEY=VALUE…"));
