@@ -55,6 +55,7 @@ void run_search_index_updater(const Settings& settings, EventNotifier& commit_no
       continue;
     }
     commit_notifier.wait_for_notification(seen_count, std::chrono::minutes(1), stop);
+    search_index_lag = writer.count_pending_entries().value_or(1);
     interruptible_sleep(std::clamp(elapsed * kIndexBatchDelayFactor, kMinIndexBatchDelay, kMaxIndexBatchDelay), stop);
   }
 }
