@@ -7,6 +7,7 @@ from features.scene import CHANGE_NUMBER, Scene, feature
 from features.shapes import SHAPES, YAML
 from harness.changes import change_path, open_change, stop
 from harness.client import config_path, draft_path, releases_path
+from harness.node import wait_until
 
 SCHEMA = {
     "$defs": {
@@ -137,9 +138,10 @@ class LargeDocument(Scene):
         entries = self.document.edit().entries()
         self.cli("set", self.address, *(f"{key}={value}" for key, value in entries.items()), shows="published 1")
         assert entries.popitem()[1] in self.admin.read(self.address).text
-        edits = [{"key": key, "value": value} for key, value in entries.items()][:20]  # the limit of a request
-        item = {"format": self.shape.format, "content": self.document.text, "edits": edits}
-        self.http("POST", "/v1/entries", {"items": [item]}, shows=edits[-1]["value"])
+        if self.shape.is_ordinary:  # Some other shapes have more keys than a request may list.
+            edits = [{"key": key, "value": value} for key, value in entries.items()][:20]  # the limit of a request
+            item = {"format": self.shape.format, "content": self.document.text, "edits": edits}
+            self.http("POST", "/v1/entries", {"items": [item]}, shows=edits[-1]["value"])
         self.publish_edit()
 
     @feature("lint")
@@ -162,10 +164,14 @@ class LargeDocument(Scene):
 
     @feature("search index")
     def update_search_index(self):
-        wait_until_settled(self.node.process.pid)
+        def wait_for_index():
+            wait_until_settled(self.node.process.pid)
+            wait_until(lambda: self.node.metrics()["config_center_index_lag"] == 0, "the search index is complete")
+
+        wait_for_index()
         with self.measure("after a publish", "HTTP", index_seconds):
             self.publish_edit()
-            wait_until_settled(self.node.process.pid)
+            wait_for_index()
 
     @feature("search", is_ordinary)
     def search(self):

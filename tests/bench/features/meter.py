@@ -12,7 +12,7 @@ import time
 from common import cpu_seconds, thread_seconds
 from harness.node import wait_until
 
-# A node updates its search index 0.5 s after a commit. It reuses freed memory for 0.3 s, which would hide a peak.
+# A node at rest updates its search index 0.5 s after a commit. It reuses freed memory for 0.3 s, which would hide a peak.
 SETTLING_SECONDS = 0.55
 
 

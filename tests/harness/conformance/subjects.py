@@ -106,7 +106,7 @@ class Program:
             line = self._lines.get(timeout=DEADLINE)
         except queue.Empty:
             raise AssertionError(f"{self.name} has printed nothing for {DEADLINE} s after {self.current}") from None
-        assert line, f"{self.name} has ended with status {self.process.wait()}"
+        assert line, f"{self.name} has ended with status {self.process.wait()}:\n{self.log()}"
         return json.loads(line)
 
     def next(self):
