@@ -43,13 +43,15 @@ def build_starter(directory):
 def build_service(directory, setup, starter):
     """Returns an executable jar, with the libraries nested in it as Spring Boot's Maven plugin does it."""
     classes, jar, pom = directory / "classes", directory / "shop.jar", SERVICE / "pom.xml"
-    sources = [SERVICE / "Shop.java"] + [SERVICE / "ApolloListener.java"] * ("-Papollo" in setup.maven)
-    public_clients.java_with_pom(classes, pom, sources, *setup.maven)
+    names = ["Shop", "ApolloListener", "OwnHttpClient"] if "-Papollo" in setup.maven else ["Shop"]
+    public_clients.java_with_pom(classes, pom, [SERVICE / f"{name}.java" for name in names], *setup.maven)
     with zipfile.ZipFile(jar, "w") as archive:
         for folder in ("BOOT-INF", "BOOT-INF/classes", "BOOT-INF/classes/shop", "BOOT-INF/lib"):
             archive.writestr(folder + "/", "")
         for file in classes.glob("shop/*.class"):
             archive.write(file, f"BOOT-INF/classes/shop/{file.name}")
+        customizers = "BOOT-INF/classes/META-INF/services/com.ctrip.framework.apollo.spi.ApolloInjectorCustomizer"
+        archive.writestr(customizers, "shop.OwnHttpClient\n")
         for library in [*starter, *map(pathlib.Path, public_clients.class_path(pom, *setup.maven).split(":"))]:
             if not library.name.startswith("spring-boot-loader"):
                 archive.write(library, f"BOOT-INF/lib/{library.name}")
@@ -91,15 +93,15 @@ class Instance:
         """Lets the process reach the node."""
         self._proxy = SourceAddressProxy(self.ip, self._node_ports)
 
-    def restart(self, *, is_offline: bool) -> Program:
-        """Kills the process, and returns a new one that has the same files."""
+    def restart(self, *, is_offline: bool, option: str = "") -> Program:
+        """Kills the process, and returns a new one that has the same files, and this option of the JVM."""
         self.program.close()
         self._proxy.close()
         if not is_offline:
             self.connect()
         self._starts += 1
         directory = self._directory / f"start-{self._starts}"
-        self.program = Program(directory, self._command, {"HOME": str(self._directory)})
+        self.program = Program(directory, self._command, {"HOME": str(self._directory), "JDK_JAVA_OPTIONS": option})
         return self.program
 
     def order(self):

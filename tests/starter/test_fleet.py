@@ -200,6 +200,12 @@ def test_start_from_the_cache_takes_placeholders_but_never_changes_a_password(fl
     instance.restart(is_offline=True).wait_for_log("Started Shop", 240)
     eventually(instance.order, order | {"banner": "first"})
 
+    is_apollo = fleet.setup is SETUPS["apollo"]
+    if is_apollo:
+        instance.restart(is_offline=True, option="-Denv=Local").wait_for_log("Started Shop", 240)
+        eventually(instance.order, order | {"banner": "first"})
+        instance.restart(is_offline=True).wait_for_log("Started Shop", 240)
+
     # On two cores, nacos-client 3.0.3 gets no changes after a start without a server.
     if fleet.setup is not SETUPS["nacos"]:
         instance.connect()
@@ -211,3 +217,9 @@ def test_start_from_the_cache_takes_placeholders_but_never_changes_a_password(fl
     publish(fleet.admin.post("/v1/encrypt/prod/shop", b"k9${x:y}T2", expect=200).json()["encrypted"])
     instance.restart(is_offline=False).wait_for_log("placeholder in the password of shop.banner", 240)
     instance.restart(is_offline=True).wait_for_log("value of shop.banner, and no node has said", 240)
+    if is_apollo:
+        local = instance.restart(is_offline=True, option="-Denv=Local")
+        local.wait_for_log("value of shop.banner, and no node has said", 240)
+        with_own_client = instance.restart(is_offline=False, option="-Dshop.own-http-client=true")
+        with_own_client.wait_for_log("own client reads", 240)
+        with_own_client.wait_for_log("placeholder in the password of shop.banner", 240)

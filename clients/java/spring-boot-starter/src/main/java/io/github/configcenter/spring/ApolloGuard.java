@@ -94,7 +94,8 @@ final class ApolloGuard {
 
   /**
    * Returns the client's secret, which can be empty, if the source of this name is a namespace.
-   * Otherwise, or if the client does not read through this guard, it returns null.
+   * Otherwise it returns null. So it does for the local files of a client without a secret, because
+   * they are the developer's own.
    */
   static String credentialOf(PropertySources running, String sourceName) {
     boolean isNamespace =
@@ -104,14 +105,15 @@ final class ApolloGuard {
             .anyMatch(source ->
                 source.getName().equals(sourceName)
                     && Sources.unwrap(source) instanceof ConfigPropertySource);
-    if (!isNamespace || !ApolloCustomizer.isInUse()) {
+    if (!isNamespace) {
       return null;
     }
     String appId =
         sourceName.contains("+")
             ? sourceName.substring(0, sourceName.indexOf('+'))
             : ApolloInjector.getInstance(ConfigUtil.class).getAppId();
-    return Objects.toString(ApolloNamespace.secretOf(appId), "");
+    String secret = Objects.toString(ApolloNamespace.secretOf(appId), "");
+    return secret.isEmpty() && !ApolloCustomizer.isInUse() ? null : secret;
   }
 
   /** Reads a namespace with {@code http}, and throws only what that throws. */

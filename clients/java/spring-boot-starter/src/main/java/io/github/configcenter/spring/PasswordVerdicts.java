@@ -116,6 +116,11 @@ final class PasswordVerdicts {
    * does not know the question marks no passwords, so all of its values are ordinary.
    */
   private Predicate<String> ask(RemoteConfig config, String version, Fingerprints disk) {
+    if (config.server.urls().isEmpty()) {
+      Guard.log.warn(
+          "The starter cannot ask about " + config.name + ". Set the client's server-addr");
+      return NO_VALUE;
+    }
     ServerQuery query = new ServerQuery(config.server);
     query.add(config, version, null);
     List<String> named = query.findPasswords();

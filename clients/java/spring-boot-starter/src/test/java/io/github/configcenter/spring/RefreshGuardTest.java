@@ -250,6 +250,13 @@ class RefreshGuardTest {
   }
 
   @Test
+  void aClientWithoutTheAddressOfANodeGetsNoVerdict() {
+    FakeNacos.connect("");
+    FakeNacos.CONTENTS.put("a", WITH_PASSWORD);
+    assertThatThrownBy(() -> start(IMPORT)).hasMessageContaining("shop.banner" + NO_VERDICT);
+  }
+
+  @Test
   void needsNoVerdictForAValueThatStaysAsItIsOrIsNotUsed() {
     server.queryStatus = 503;
     FakeNacos.CONTENTS.put("a", "{shop.banner: 'k9${x}T2', discount: '${y:15}'}");
