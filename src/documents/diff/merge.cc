@@ -45,13 +45,13 @@ bool is_part_of(const Replacement& insertion, const Replacement& other) {
 }
 
 // Fails with the offset of the conflict in `base`.
+// requires: each line ends with a newline
 std::expected<std::string, std::size_t> apply_replacements(std::string_view base, std::string_view left,
                                                            std::string_view right, CompetingInsertions insertions) {
   std::vector<Replacement> replacements;
   add_replacements(base, left, replacements);
   add_replacements(base, right, replacements);
   std::ranges::sort(replacements);
-  const std::string_view newline = left.contains("\r\n") ? "\r\n" : "\n";
   std::string merged;
   const Replacement* previous = nullptr;
   std::size_t offset = 0;
@@ -62,7 +62,6 @@ std::expected<std::string, std::size_t> apply_replacements(std::string_view base
     if (next.begin < offset || (competes && insertions == CompetingInsertions::conflict))
       return std::unexpected(next.begin);
     merged.append(base.substr(offset, next.begin - offset));
-    if (!merged.empty() && !merged.ends_with('\n') && !next.text.empty()) merged += newline;
     merged.append(next.text);
     offset = next.end;
     previous = &next;
@@ -70,17 +69,35 @@ std::expected<std::string, std::size_t> apply_replacements(std::string_view base
   return merged.append(base.substr(offset));
 }
 
+bool lacks_final_newline(std::string_view text) {
+  return !text.empty() && !text.ends_with('\n');
+}
+
+// The final newline is merged by itself. Otherwise, to append a line would also change the one before it.
+std::expected<std::string, std::size_t> merge_texts(std::string_view base, std::string_view left,
+                                                    std::string_view right, CompetingInsertions insertions) {
+  const std::string_view newline = left.contains("\r\n") || right.contains("\r\n") ? "\r\n" : "\n";
+  const auto terminate = [&](std::string_view text) {
+    return std::string(text).append(lacks_final_newline(text) ? newline : "");
+  };
+  auto merged = apply_replacements(terminate(base), terminate(left), terminate(right), insertions);
+  const bool is_unterminated =
+      lacks_final_newline(lacks_final_newline(left) != lacks_final_newline(base) ? left : right);
+  if (merged && is_unterminated && merged->ends_with(newline)) merged->resize(merged->size() - newline.size());
+  return merged;
+}
+
 }  // namespace
 
 std::optional<std::string> merge_lines(std::string_view base, std::string_view left, std::string_view right,
                                        CompetingInsertions insertions) {
-  auto merged = apply_replacements(base, left, right, insertions);
+  auto merged = merge_texts(base, left, right, insertions);
   return merged ? std::optional(*std::move(merged)) : std::nullopt;
 }
 
 std::size_t find_conflicting_line(std::string_view base, std::string_view left, std::string_view right,
                                   CompetingInsertions insertions) {
-  const auto merged = apply_replacements(base, left, right, insertions);
+  const auto merged = merge_texts(base, left, right, insertions);
   return merged ? 0 : 1 + static_cast<std::size_t>(std::ranges::count(base.substr(0, merged.error()), '\n'));
 }
 

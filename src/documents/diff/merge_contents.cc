@@ -9,12 +9,12 @@
 #include <tuple>
 #include <utility>
 
-#include <boost/algorithm/string/replace.hpp>
 #include <boost/unordered/unordered_flat_map.hpp>
 
 #include "base/text/text.h"
 #include "documents/diff/key_diff.h"
 #include "documents/diff/merge.h"
+#include "documents/diff/text_conventions.h"
 #include "documents/edit/copy_keys.h"
 #include "documents/formats/format.h"
 #include "documents/keys/key_patterns.h"
@@ -273,30 +273,6 @@ class ContentMerge {
   const std::set<MergeKey> differing_keys_;  // between the two sides
 };
 
-// What an editor changes in a whole file without being asked.
-struct TextStyle {
-  static constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-
-  bool has_byte_order_mark = false, uses_crlf = false, ends_with_newline = false;
-  bool operator==(const TextStyle&) const = default;
-
-  // `inherited` applies where the text does not tell.
-  static TextStyle of(std::string_view text, TextStyle inherited) {
-    return {.has_byte_order_mark = text.empty() ? inherited.has_byte_order_mark : text.starts_with(kByteOrderMark),
-            .uses_crlf = text.contains('\n') ? text.contains("\r\n") : inherited.uses_crlf,
-            .ends_with_newline = text.empty() ? inherited.ends_with_newline : text.ends_with('\n')};
-  }
-
-  std::string apply(std::string_view text) const {
-    const bool converts = of(text, *this).uses_crlf != uses_crlf;
-    if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
-    std::string styled = std::string(has_byte_order_mark && !text.empty() ? kByteOrderMark : "").append(text);
-    if (converts) boost::replace_all(styled, uses_crlf ? "\n" : "\r\n", uses_crlf ? "\r\n" : "\n");
-    if (ends_with_newline && !text.empty() && !text.ends_with('\n')) styled += uses_crlf ? "\r\n" : "\n";
-    return styled;
-  }
-};
-
 MergeResult merge_same_style(ConfigFormat format, std::string_view base, std::string_view theirs, std::string_view ours,
                              ContestedKeys contested, const Deadline& deadline) {
   if (!can_flatten(format)) {
@@ -321,14 +297,8 @@ MergeResult merge_contents(ConfigFormat format, std::string_view base, std::stri
                            ContestedKeys contested, const Deadline& deadline) {
   if (theirs == base || theirs == ours) return std::string(ours);
   if (ours == base) return std::string(theirs);
-  const TextStyle old = TextStyle::of(base, TextStyle::of(theirs, {}));
-  const TextStyle their = TextStyle::of(theirs, old), our = TextStyle::of(ours, old);
-  if (their == old && our == old) return merge_same_style(format, base, theirs, ours, contested, deadline);
-  const TextStyle style{
-      .has_byte_order_mark = (our.has_byte_order_mark != old.has_byte_order_mark ? our : their).has_byte_order_mark,
-      .uses_crlf = (our.uses_crlf != old.uses_crlf ? our : their).uses_crlf,
-      .ends_with_newline = (our.ends_with_newline != old.ends_with_newline ? our : their).ends_with_newline};
-  return merge_same_style(format, style.apply(base), style.apply(theirs), style.apply(ours), contested, deadline);
+  const UnifiedTexts unified = unify_text_conventions(base, ours, theirs);
+  return merge_same_style(format, *unified.base, unified.target, unified.source, contested, deadline);
 }
 
 }  // namespace cc

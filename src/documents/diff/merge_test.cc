@@ -13,6 +13,12 @@ TEST(MergeLines, CombinesEditsOfAdjacentLines) {
   EXPECT_EQ(merge_lines("a\nb\n", "b\n", "a\nb\nc"), "b\nc");
 }
 
+TEST(MergeLines, MergesTheFinalNewlineByItself) {
+  EXPECT_EQ(merge_lines("a\nb", "a\nb\nc", "a\nB"), "a\nB\nc");
+  EXPECT_EQ(merge_lines("a\r\nb", "a\r\nb\r\n", "a\r\nB"), "a\r\nB\r\n");
+  EXPECT_EQ(merge_lines("a\nb\n", "a\nB\n", "a\nb"), "a\nB");
+}
+
 TEST(MergeLines, AppliesEqualEditsOnce) {
   EXPECT_EQ(merge_lines("a\nb\nc\n", "a\nb\nc\nd\n", "A\nb\nc\nd\n"), "A\nb\nc\nd\n");
 }

@@ -14,12 +14,12 @@
 
 #include "documents/diff/key_diff.h"
 #include "documents/diff/merge.h"
+#include "documents/diff/text_conventions.h"
 #include "documents/edit/copy_keys.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/parsed_config.h"
 #include "documents/keys/value_kind.h"
 #include "documents/promote/splice_lines.h"
-#include "documents/promote/text_conventions.h"
 
 namespace cc {
 namespace {
@@ -358,7 +358,7 @@ Result<TextPromotionResult> promote_config_changes(ParseCache& cache, ConfigForm
                                                    std::optional<std::string_view> base, std::string_view source,
                                                    std::string_view target, PromotionRules rules,
                                                    const Deadline& deadline) {
-  const PromotionTexts unified = unify_text_conventions(base, source, target);
+  const UnifiedTexts unified = unify_text_conventions(base, source, target);
   base = unified.base;
   source = unified.source;
   target = unified.target;

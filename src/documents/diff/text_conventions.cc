@@ -1,4 +1,4 @@
-#include "documents/promote/text_conventions.h"
+#include "documents/diff/text_conventions.h"
 
 #include <cstddef>
 
@@ -24,6 +24,7 @@ TextConventions detect_text_conventions(std::string_view text) {
 
 // Leaves the line ends alone if `to` has none.
 std::string convert_text_conventions(std::string_view text, const TextConventions& from, const TextConventions& to) {
+  if (text.empty()) return "";
   if (from.has_byte_order_mark) text.remove_prefix(kByteOrderMark.size());
   const std::string mark(to.has_byte_order_mark ? kByteOrderMark : "");
   if (from.has_crlf && to.has_lf) return mark + replace_all(text, "\r\n", "\n");
@@ -33,11 +34,11 @@ std::string convert_text_conventions(std::string_view text, const TextConvention
 
 }  // namespace
 
-PromotionTexts unify_text_conventions(std::optional<std::string_view> base, std::string_view source,
-                                      std::string_view target) {
+UnifiedTexts unify_text_conventions(std::optional<std::string_view> base, std::string_view source,
+                                    std::string_view target) {
   const TextConventions of_source = detect_text_conventions(source), of_target = detect_text_conventions(target),
                         of_base = base ? detect_text_conventions(*base) : of_source;
-  const bool changes_mark = of_source.has_byte_order_mark != of_base.has_byte_order_mark;
+  const bool changes_mark = !source.empty() && of_source.has_byte_order_mark != of_base.has_byte_order_mark;
   const bool changes_line_ends = (of_source.has_crlf && of_base.has_lf) || (of_source.has_lf && of_base.has_crlf);
   TextConventions unified = changes_line_ends || !of_target.has_line_ends() ? of_source : of_target;
   unified.has_byte_order_mark = (changes_mark ? of_source : of_target).has_byte_order_mark;
