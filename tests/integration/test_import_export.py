@@ -97,3 +97,30 @@ def test_a_retry_may_pack_the_same_files_again(admin, app):
     send({"default/a.txt": b"1", "default/b.txt": b"2"}, 200)
     assert send({"default/b.txt": b"2", "default/a.txt": b"1"}, 200).headers["X-Config-Repeated"] == "true"
     send({"default/a.txt": b"2", "default/b.txt": b"1"}, 422)
+
+
+def make_large_import(app, applications=110):
+    return {f"{app}-{n:03}/default/{part}.txt": b"1" for n in range(applications) for part in range(10)}
+
+
+def test_a_large_import_takes_several_revisions_of_whole_applications(admin, app):
+    def send():
+        return admin.post(f"/v1/import/{app}", make_zip(files), headers={"Idempotency-Key": app}, expect=200).json()
+
+    admin.put(f"/v1/environments/{app}", {}, expect=201)
+    files = make_large_import(app) | {"application/default/common.txt": b"1"}
+    outcome = send()
+    revisions = {(each["address"].split("/")[1], each["revision"]) for each in outcome["published"]}
+    assert len(revisions) == 111 and len({revision for _, revision in revisions}) > 1
+    assert dict(revisions)["application"] == min(dict(revisions).values())
+    assert outcome["revision"] == max(dict(revisions).values())
+    assert read_zip(admin.get(f"/v1/export/{app}", expect=200).body) == files
+
+    edited = f"{app}/{app}-000/default/0.txt"
+    admin.publish(edited, "later")
+    assert len(send()["published"]) >= len(files) - 1
+    assert admin.read(edited).body == b"later"
+
+    files |= {f"{app}-000/default/1.txt": b"2", f"{app}-109/default/1.txt": b"2"}
+    small = admin.post(f"/v1/import/{app}", make_zip(files), expect=200).json()
+    assert {each["revision"] for each in small["published"] if not each.get("unchanged")} == {small["revision"]}

@@ -42,7 +42,8 @@ struct ImportResult : PublishResult {
 // Imports all files, and the removals in kExportManifestFileName, as one change for each application. An application
 // that a rule or a conflict refuses is left as it is, and fails the import only if nothing else is done. One that needs
 // approvals gets an open change if the caller is a pipeline, as all do with ImportParams::title. The others are
-// committed atomically. A pipeline removes only the configs that it owns (Queries::get_owning_pipeline()).
+// committed atomically, unless they are many (import_batches.h). A pipeline removes only the configs that it owns
+// (Queries::get_owning_pipeline()).
 //
 // A pipeline's run for an older commit changes nothing (commit_order.h). It may open changes without the permission to
 // publish. An invalid file refuses only its application, if it has one (isolates_invalid_files()).

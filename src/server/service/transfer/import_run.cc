@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <iterator>
 #include <map>
 #include <set>
@@ -20,14 +21,13 @@
 #include "server/service/configs/pipeline_check.h"
 #include "server/service/part_key.h"
 #include "server/service/secrets/content_encryption.h"
+#include "server/service/transfer/import_batches.h"
 #include "server/service/transfer/import_preview.h"
 #include "store/state/apply/errors.h"
 #include "store/state/errors.h"
 
 namespace cc::service {
 namespace {
-
-using ImportFiles = std::vector<const ImportFile*>;
 
 class ImportDestination final : public Destination {
  public:
@@ -116,7 +116,7 @@ class ImportRun {
     for (const auto& [application, cause] : plan_.outdated_applications)
       leave_to_newer_commit(application, cause);
     if (Result<> done = co_await submit_all(); !done) {
-      if (!done.error().is<errors::PipelineCommitIsOlder>()) co_return done;
+      if (!done.error().is<errors::PipelineCommitIsOlder>()) co_return fail(add_progress(std::move(done).error()));
       // The run of a newer commit has begun meanwhile.
       for (const auto& [application, files] : applications_) {
         if (!is_submitted(application)) leave_to_newer_commit(application, done.error());
@@ -161,6 +161,11 @@ class ImportRun {
         }
       }
     }
+    if (!ctx_.dry_run && !committed_.empty()) {
+      result_.omitted_history_count +=
+          result_.imported_history_count - std::min(result_.imported_history_count, imported_release_count_);
+      result_.imported_history_count = imported_release_count_;
+    }
     std::erase_if(result_.deleted_addresses, [&](const std::string& address) { return not_deleted.contains(address); });
     if (result_.revision == 0) result_.revision = services_.view.revision();
     if (has_failed) return;
@@ -197,6 +202,16 @@ class ImportRun {
            std::ranges::any_of(committed_, [&](const ImportFile* file) {
              return file->edit.address.application == application && differs(*file);
            });
+  }
+
+  // An error by itself reads as if nothing had been published.
+  Error add_progress(Error cause) const {
+    const auto is_change = [&](const ImportFile* file) { return differs(*file); };
+    const auto done = std::ranges::count_if(committed_, is_change), total = std::ranges::count_if(files_, is_change);
+    if (ctx_.dry_run || done == 0 || std::cmp_less_equal(total, kMaxChangesOfUndividedImport)) return cause;
+    return errors::ImportInterrupted{.count = static_cast<std::uint64_t>(done),
+                                     .total = static_cast<std::uint64_t>(total),
+                                     .cause = std::move(cause)};
   }
 
   Task<Result<>> submit_all() {
@@ -270,14 +285,30 @@ class ImportRun {
 
   Task<Result<>> publish(RequestContext ctx, const ImportFiles& files) {
     if (files.empty()) co_return Result<>{};
-    CO_TRY(Submission done, co_await submit_files(ctx, files));
-    report_commit(files, std::move(done));
+    const std::vector<ImportFiles> batches =
+        ctx.dry_run || params_.migration ? std::vector{files} : divide_import(*ctx.caller, files);
+    const std::string key = ctx.idempotency_key;
+    for (const ImportFiles& batch : batches) {
+      // The last one has the key itself, so that a retry is answered from the log only if nothing is left to do.
+      const std::string& application = batch.front()->edit.address.application;
+      ctx.idempotency_key = &batch == &batches.back() ? key : make_part_key(services_, key, "from/" + application);
+      CO_TRY(Submission done, co_await submit_files(ctx, batch));
+      report_commit(batch, std::move(done));
+    }
     co_return Result<>{};
   }
 
   void report_commit(const ImportFiles& files, Submission done) {
-    committed_ = files;
     const log::Outcome& outcome = done.outcome;
+    // The retry of a divided import is answered with the outcome of its last batch, and finds the others unchanged.
+    std::set<std::string_view> replayed;
+    if (outcome.is_duplicate()) {
+      for (const log::PublishResult& item : outcome.published())
+        replayed.insert(item.address());
+    }
+    std::ranges::copy_if(files, std::back_inserter(committed_), [&](const ImportFile* file) {
+      return !outcome.is_duplicate() || differs(*file) || replayed.contains(file->edit.address.to_string());
+    });
     if (ctx_.dry_run) {
       result_.changes = to_change_statuses(outcome);
       result_.superseded.assign(outcome.superseded().begin(), outcome.superseded().end());
@@ -287,12 +318,16 @@ class ImportRun {
     for (const ImportFile* const file : files) {
       if (file->is_removal()) removed.insert(file->edit.address.to_string());
     }
-    result_.omitted_history_count +=
-        result_.imported_history_count - std::min(result_.imported_history_count, outcome.imported_releases());
-    result_.imported_history_count = outcome.imported_releases();
-    static_cast<PublishResult&>(result_) =
-        to_publish_result(services_, ctx_, std::move(done.outcome), std::move(done.warnings));
-    std::erase_if(result_.published, [&](const PublishedConfig& item) { return removed.contains(item.address); });
+    imported_release_count_ += outcome.imported_releases();
+    PublishResult commit = to_publish_result(services_, ctx_, std::move(done.outcome), std::move(done.warnings));
+    std::erase_if(commit.published, [&](const PublishedConfig& item) { return removed.contains(item.address); });
+    std::ranges::move(commit.published, std::back_inserter(result_.published));
+    std::ranges::move(commit.changes, std::back_inserter(result_.changes));
+    std::ranges::move(commit.superseded, std::back_inserter(result_.superseded));
+    result_.revision = std::max(result_.revision, commit.revision);
+    result_.created = result_.created || commit.created;
+    result_.replayed = commit.replayed;
+    result_.is_emergency = commit.is_emergency;
   }
 
   Task<Result<Decision>> decide(const std::string& application, const ImportFiles& files) {
@@ -328,8 +363,9 @@ class ImportRun {
   Task<Result<>> run_by_application() {
     ImportFiles direct;
     std::vector<std::string> reviewed, reverted;
+    const std::set<const ImportFile*> committed(committed_.begin(), committed_.end());
     for (const auto& [application, files] : applications_) {
-      if (left_out_.contains(application)) continue;
+      if (left_out_.contains(application) || committed.contains(files.front())) continue;
       Result<Decision> decision =
           params_.title.empty() && may_publish_all(files) ? Decision::publish : Decision::review;
       if (!any_differs(files)) {
@@ -528,6 +564,7 @@ class ImportRun {
   ImportResult& result_;
   const std::string pipeline_;
   ImportFiles files_, committed_;
+  std::uint64_t imported_release_count_ = 0;
   std::map<std::string, ImportFiles> applications_;
   std::map<std::string, Error> refused_;        // by application
   std::set<std::string> left_out_;              // the applications that get no command
