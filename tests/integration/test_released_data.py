@@ -23,6 +23,7 @@ from harness.released_data import (
     MESSAGES,
     NO_EXPIRY_SETTINGS,
     RELEASE,
+    RELEASES,
     RELEASES_OF_THIS_MAJOR,
     REVIEWED,
     SECRET,
@@ -199,6 +200,24 @@ def test_data_of_an_earlier_release_is_complete_and_usable(node, release, source
 
 
 @pytest.mark.ci  # It starts the program for each command, only to read its help.
+def test_verify_names_the_upgrade_steps_of_the_features_in_use(tmp_path):
+    release = RELEASES / "2.0.0"
+    command = Command(tmp_path, CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=load_recorded(release)["encryption_key"])
+    steps = json.loads(command("backup", "verify", release / "backup.ccbackup", "-o", "json").stdout)["upgrade_steps"]
+    examples = {step["heading"]: step["example"] for step in steps}
+    assert examples.keys() >= {"Secrets", "Gray releases", "Steps", "Production without steps"}
+    assert examples["Teams"] == "sales" and "Single sign-on" not in examples
+    assert re.search(r"\nTeams +sales\n", command("backup", "verify", release / "backup.ccbackup").stdout)
+
+
+def test_each_feature_that_verify_can_name_has_a_heading_in_the_changelog():
+    root = RELEASES.parents[2]
+    sources = ["src/store/state/sqlite/used_features.cc", "src/cli/servers/backup/upgrade_report.cc"]
+    named = re.findall(r'(?:add\(|features.push_back\(\{)"(.+?)"', "".join((root / s).read_text() for s in sources))
+    headings = re.findall(r"^#### (.+)", (root / "CHANGELOG.md").read_text(), re.M)
+    assert {*named, "Nodes", "Programs", "Scripts"} == set(headings)
+
+
 def test_no_name_of_an_earlier_release_is_gone(tmp_path):
     promised = {name for release in RELEASES_OF_THIS_MAJOR for name in (release / "names.txt").read_text().splitlines()}
     assert {name.split()[0] for name in promised} == {"command", "setting", "metric", "chart"}

@@ -378,11 +378,12 @@ Result<Manifest> extract_archive_dump(const StorageFileRef& file, std::string_vi
   return manifest;
 }
 
-Result<AllConfigs> read_all_configs(const StorageFileRef& file, std::string_view encryption_key,
-                                    const Path& scratch_dir, const ProgressCallback& on_progress) {
+Result<UpgradeInventory> read_upgrade_inventory(const StorageFileRef& file, std::string_view encryption_key,
+                                                const Path& scratch_dir, const ProgressCallback& on_progress) {
   TRY(const ScratchDirectory temp, ScratchDirectory::create(scratch_dir));
   TRYV(extract_backup(file, encryption_key, temp.state_file(), on_progress));
-  AllConfigs all;
+  UpgradeInventory all;
+  TRY(all.features, state::read_used_features_from_file(temp.state_file()));
   TRY(all.releases, state::read_configs_from_file(temp.state_file(), ""));
   TRY(const std::string wrapped, state::read_wrapped_keyring_from_file(temp.state_file()));
   if (wrapped.empty()) return all;

@@ -20,6 +20,7 @@
 #include "model/types.h"
 #include "server/backup/manifest.h"
 #include "server/backup/storage.h"
+#include "store/state/sqlite/used_features.h"
 
 namespace cc::backup {
 
@@ -69,12 +70,14 @@ Result<> require_archive_dump(const Manifest& manifest, const std::string& backu
 Result<Manifest> extract_archive_dump(const StorageFileRef& file, std::string_view encryption_key,
                                       const Path& dump_file, const ProgressCallback& on_progress = {});
 
-struct AllConfigs {
+// What the check before an upgrade looks at.
+struct UpgradeInventory {
   std::vector<ReleasePtr> releases;   // ordered by address
   bool are_secrets_decrypted = true;  // false if the key is not that of the backup's keyring
+  std::vector<state::UsedFeature> features;
 };
-Result<AllConfigs> read_all_configs(const StorageFileRef& file, std::string_view encryption_key,
-                                    const Path& scratch_dir, const ProgressCallback& on_progress = {});
+Result<UpgradeInventory> read_upgrade_inventory(const StorageFileRef& file, std::string_view encryption_key,
+                                                const Path& scratch_dir, const ProgressCallback& on_progress = {});
 
 // How thoroughly a backup is verified. Each level includes the previous one.
 enum class VerifyLevel {

@@ -14,6 +14,7 @@
 #include "cli/releases/transfer/config_tree.h"
 #include "cli/servers/backup/backup_argument.h"
 #include "cli/servers/backup/backup_output.h"
+#include "cli/servers/backup/upgrade_report.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
@@ -126,17 +127,6 @@ std::string describe_verify_level(std::string_view level) {
   return tr("all rows were read, and a node restored from the backup started and responded");
 }
 
-Result<std::vector<UpgradeFinding>> check_upgrade(const BackupRef& ref, const Path& scratch_dir, bool is_from_1_1) {
-  BackupProgressBar progress(tr("verifying"));
-  TRY(const backup::AllConfigs all, backup::read_all_configs(ref.file, ref.key, scratch_dir, progress.make_callback()));
-  std::vector<StoredConfig> configs;
-  for (const ReleasePtr& release : all.releases) {
-    configs.push_back({.address = release->address_text, .format = release->format});
-    if (all.are_secrets_decrypted || !release->is_secret) configs.back().content = release->content.unchecked_bytes();
-  }
-  return find_configs_read_differently(configs, is_from_1_1);
-}
-
 Result<> run_backup_verify(Session& session, const BackupOptions& options) {
   TRY(const node::Settings settings, load_settings_to_read(*options.node, options.file));
   TRY(const BackupRef ref, resolve_backup(settings, options));
@@ -167,9 +157,12 @@ Result<> run_backup_verify(Session& session, const BackupOptions& options) {
   std::string upgrade_text;
   const bool is_from_1_1 = manifest.product_version.starts_with("1.");
   if (level == backup::VerifyLevel::rows && (is_from_1_1 || manifest.product_version.starts_with("2.0."))) {
-    TRY(const std::vector<UpgradeFinding> findings, check_upgrade(ref, temp_path, is_from_1_1));
-    output["read_differently"] = upgrade_findings_to_json(findings);
-    upgrade_text = "\n" + format_upgrade_findings(findings);
+    BackupProgressBar checking(tr("verifying"));
+    TRY(const backup::UpgradeInventory inventory,
+        backup::read_upgrade_inventory(ref.file, ref.key, temp_path, checking.make_callback()));
+    const UpgradeReport report = make_upgrade_report(inventory, is_from_1_1);
+    add_to_json(report, output);
+    upgrade_text = "\n" + format_upgrade_report(report);
   }
   return session.print(output, [&] {
     std::string text = tr("{} is good: {}\n", options.file, describe_verify_level(options.level));

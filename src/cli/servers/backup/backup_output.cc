@@ -6,7 +6,6 @@
 #include <boost/json.hpp>
 #include <fmt/ranges.h>
 
-#include "base/error_json.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/i18n.h"
@@ -145,58 +144,6 @@ std::string format_adjustments(const std::vector<AuditRecord>& adjustments) {
   for (const AuditRecord& record : adjustments)
     table.add_row({record.target, record.action, summarize_adjustment(record)});
   return tr("the restore also made these changes:\n") + table.render();
-}
-
-boost::json::array upgrade_findings_to_json(const std::vector<UpgradeFinding>& findings) {
-  boost::json::array items;
-  for (const UpgradeFinding& finding : findings) {
-    boost::json::object item{{"address", finding.address}, {"reason", to_string(finding.kind)}};
-    if (!finding.keys.empty()) item["keys"] = boost::json::array(finding.keys.begin(), finding.keys.end());
-    if (finding.error) item["error"] = error_to_json(*finding.error);
-    items.push_back(std::move(item));
-  }
-  return items;
-}
-
-namespace {
-
-std::string describe_upgrade_finding(const UpgradeFinding& finding) {
-  constexpr std::size_t kMaxListedKeys = 5;
-  std::vector<std::string> listed = finding.keys;
-  listed.resize(std::min(listed.size(), kMaxListedKeys));
-  const std::string keys = format_list(listed) + (listed.size() < finding.keys.size() ? " …" : "");
-  switch (finding.kind) {
-    case UpgradeFinding::Kind::rejected:
-      return tr("merged reads fail until it is corrected: {}", localize_error(*finding.error));
-    case UpgradeFinding::Kind::values:
-      return tr("other values or types: {}", keys);
-    case UpgradeFinding::Kind::stored_as_text:
-      return tr("stored as text, so it is not merged; publish it with the --format that its name has");
-    case UpgradeFinding::Kind::left_out:
-      return tr("not merged: it is a sample, or for another profile");
-    case UpgradeFinding::Kind::newly_merged:
-      return tr("now merged, because its profile is the stage of its environment");
-    case UpgradeFinding::Kind::ambiguous:
-      return keys.empty() ? tr("merged, but its name may be that of another profile")
-                          : tr("merged, but disagrees with another config: {}", keys);
-    case UpgradeFinding::Kind::overrides:
-      return tr("now overrides another config: {}", keys);
-    case UpgradeFinding::Kind::not_checked:
-      break;
-  }
-  return tr("not checked: the encryption key is missing");
-}
-
-}  // namespace
-
-std::string format_upgrade_findings(const std::vector<UpgradeFinding>& findings) {
-  if (findings.empty())
-    return tr("programs get the same values from this release as from the one that made the backup\n");
-  TextTable table(translate_table_headers({"CONFIG", "AFTER THE UPGRADE"}));
-  for (const UpgradeFinding& finding : findings)
-    table.add_row({finding.address, describe_upgrade_finding(finding)});
-  return tr("check these configs before you upgrade; merge-order.yaml can declare which are merged:\n") +
-         table.render();
 }
 
 backup::ProgressCallback BackupProgressBar::make_callback() {

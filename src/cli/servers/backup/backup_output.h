@@ -10,7 +10,6 @@
 #include <boost/json/object.hpp>
 
 #include "cli/terminal.h"
-#include "documents/merge/upgrade_check.h"
 #include "server/backup/backup.h"
 #include "server/backup/backup_catalog.h"
 #include "server/backup/changes_since_backup_json.h"
@@ -29,8 +28,6 @@ std::string format_unknown_changes_warning();
 // These two describe state::RestoreOutcome::adjustments.
 boost::json::array adjustments_to_json(const std::vector<AuditRecord>& adjustments);
 std::string format_adjustments(const std::vector<AuditRecord>& adjustments);
-boost::json::array upgrade_findings_to_json(const std::vector<UpgradeFinding>& findings);
-std::string format_upgrade_findings(const std::vector<UpgradeFinding>& findings);
 
 // The progress of an operation on a state, in percent once its size is known.
 class BackupProgressBar {
