@@ -286,7 +286,7 @@ class ImportRun {
   Task<Result<>> publish(RequestContext ctx, const ImportFiles& files) {
     if (files.empty()) co_return Result<>{};
     const std::vector<ImportFiles> batches =
-        ctx.dry_run || params_.migration ? std::vector{files} : divide_import(*ctx.caller, files);
+        ctx.dry_run || params_.migration ? std::vector<ImportFiles>{files} : divide_import(*ctx.caller, files);
     const std::string key = ctx.idempotency_key;
     for (const ImportFiles& batch : batches) {
       // The last one has the key itself, so that a retry is answered from the log only if nothing is left to do.
