@@ -341,3 +341,17 @@ def import_configs(admin, count=CONFIGS):
                 archive.writestr(f"application{number // 1000}/default/{number}.txt", b"%06d " % number + CONTENT[7:])
         admin.post("/v1/import/dev", out.getvalue(), expect=200)
     log_progress(f"  {count:,} configs imported in {time.monotonic() - started_at:.1f} s")
+
+
+def bare_sync_microseconds(directory):
+    """The least that a durable write costs: the median time to overwrite 4 KiB of a file and sync it."""
+    block, count, elapsed = b"x" * 4096, 500, []
+    with open(directory / "sync", "wb", buffering=0) as file:
+        for _ in range(2):  # the first pass allocates the blocks
+            file.seek(0)
+            for _ in range(count):
+                started_at = time.monotonic()
+                file.write(block)
+                os.fdatasync(file.fileno())
+                elapsed.append(time.monotonic() - started_at)
+    return statistics.median(elapsed[count:]) * 1e6

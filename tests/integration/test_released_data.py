@@ -202,7 +202,8 @@ def test_data_of_an_earlier_release_is_complete_and_usable(node, release, source
 @pytest.mark.ci  # It starts the program for each command, only to read its help.
 def test_verify_names_the_upgrade_steps_of_the_features_in_use(tmp_path):
     release = RELEASES / "2.0.0"
-    command = Command(tmp_path, CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=load_recorded(release)["encryption_key"])
+    key = json.loads((release / "recorded.json").read_text())["encryption_key"]
+    command = Command(tmp_path, CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=key)
     steps = json.loads(command("backup", "verify", release / "backup.ccbackup", "-o", "json").stdout)["upgrade_steps"]
     examples = {step["heading"]: step["example"] for step in steps}
     assert examples.keys() >= {"Secrets", "Gray releases", "Steps", "Production without steps"}

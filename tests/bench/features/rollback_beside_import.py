@@ -47,9 +47,7 @@ def format_durations(rounds):
 
 def measure_rollback(directory, options):
     rng, count = random.Random(options.seed), 2000 if options.quick else 20_000
-    content = make_uncompressed_zip(
-        {f"shop{n % 40}/default/part{n}.yaml": Document.generate(YAML, rng, 100).text for n in range(count)}
-    )
+    texts = [Document.generate(YAML, rng, 100).text for _ in range(count)]
     with (
         contextlib.closing(Node(directory / "rollback", server_timeout="5m")) as node,
         concurrent.futures.ThreadPoolExecutor(1) as pool,
@@ -58,10 +56,13 @@ def measure_rollback(directory, options):
         for release in document, document.edit():
             admin.publish(ADDRESS, release.text)
         on_call, measurements = add_publisher(admin, "zhang", "prod"), []
-        for name, dry_run in ("the dry run of an import", "true"), ("an import", "false"):
+        # An application is published as a whole, so its size is the least that a rollback can wait for.
+        for dry_run, size in ("true", 500), ("false", 10), ("false", 500):
+            name = "the dry run of an import" if dry_run == "true" else "an import"
+            content = make_uncompressed_zip({f"shop{n // size}/default/{n}.yaml": text for n, text in enumerate(texts)})
             alone, beside = [], []
             for number in range(options.rounds):
-                environment = f"dev-{dry_run}-{number}"
+                environment = f"dev-{dry_run}-{size}-{number}"
                 admin.put(f"/v1/environments/{environment}", {}, expect=201)
                 importer = add_publisher(admin, environment, environment)
                 alone.append(time_rollbacks(on_call, lambda durations: len(durations) >= 60))
@@ -71,7 +72,7 @@ def measure_rollback(directory, options):
                 assert len(importing.result().json()["published"]) == count
             measurements.append(
                 Measurement(
-                    f"rollback beside {name} of {count:,} configs: mean time, against alone",
+                    f"rollback beside {name} of {count:,} configs, {size} per application: mean time, against alone",
                     format_durations(beside),
                     format_durations(alone),
                     ratio(map(weighted_mean, beside), map(weighted_mean, alone)),

@@ -8,7 +8,7 @@ import statistics
 import time
 import typing
 
-from common import Measurement, alternate, log_progress, ratio
+from common import Measurement, alternate, bare_sync_microseconds, log_progress, ratio
 from peers import loads
 from peers.loads import IMPORTERS, PUBLISHERS, READERS
 from peers.servers import ConfigCenter, Consul, RNacos, retry
@@ -143,7 +143,7 @@ class Contest:
 
 def compare_beyond_sync(contest, directory):
     """r-nacos does not sync, so this compares only the work around it."""
-    sync = loads.bare_sync_microseconds(directory)
+    sync = bare_sync_microseconds(directory)
     ours, theirs = ([1e6 / rate for rate in figures[SINGLE_PUBLISHES].samples] for figures in contest.figures[:2])
     log_progress(f"  a bare fdatasync takes {sync:.0f} µs")
     beyond = Figure([elapsed - sync for elapsed in ours], "µs")

@@ -2,10 +2,8 @@
 
 import hashlib
 import json
-import os
 import random
 import re
-import statistics
 import time
 import typing
 
@@ -92,20 +90,6 @@ def publish(server, protocol, connections, seconds):
       return string.format({template}, n % {GROUPS}, n % {PUBLISHED_CONFIGS}, round, n)
     end"""
     return run_script(server, script, connections, seconds)
-
-
-def bare_sync_microseconds(directory):
-    """The least that a durable write costs: the median time to overwrite 4 KiB of a file and sync it."""
-    block, count, elapsed = b"x" * 4096, 500, []
-    with open(directory / "sync", "wb", buffering=0) as file:
-        for _ in range(2):  # the first pass allocates the blocks
-            file.seek(0)
-            for _ in range(count):
-                started_at = time.monotonic()
-                file.write(block)
-                os.fdatasync(file.fileno())
-                elapsed.append(time.monotonic() - started_at)
-    return statistics.median(elapsed[count:]) * 1e6
 
 
 def notify(server, protocol, count):
