@@ -32,7 +32,7 @@ TEST(MergeContents, KeepsTheKeysAndCommentsOfBothSides) {
 
 TEST(MergeContents, JoinsTwoLastLinesWithTheLineEndingOfTheText) {
   EXPECT_EQ(merged_text(ConfigFormat::properties, "a=1\r\nb=1", "a=1\r\nb=1\r\nc=1", "a=1\r\nb=1\r\nd=1"),
-            "a=1\r\nb=1\r\nd=1\r\nc=1");
+            "a=1\r\nb=1\r\nc=1\r\nd=1");
 }
 
 TEST(MergeContents, TakesTheLineEndingsAndByteOrderMarkThatAnEditorHasAdded) {

@@ -14,6 +14,7 @@ namespace cc {
 namespace {
 
 constexpr std::size_t kMaxScopeLength = 200;  // each value has a copy of its scope
+constexpr std::size_t kUsualBytesPerValue = 24;
 constexpr std::string_view kTextWhitespace = " \t\r\n";
 constexpr CharSet kTextNameChars("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.");
 constexpr CharSet kAfterElementName(" \t\r\n/>"), kAfterAttributeName("=>");
@@ -88,6 +89,7 @@ TextAssignment parse_value_line(std::string_view line) {
 
 std::vector<TextAssignment> extract_line_values(std::string_view content) {
   std::vector<TextAssignment> values;
+  values.reserve(content.size() / kUsualBytesPerValue);
   std::vector<std::string> scopes{""};
   BlockStack blocks;
   for (std::size_t begin = 0, end = 0; begin < content.size(); begin = end + 1) {
@@ -129,6 +131,7 @@ class XmlValueScanner {
   explicit XmlValueScanner(std::string_view content) : content_(content) {}
 
   std::vector<TextAssignment> read() {
+    values_.reserve(content_.size() / kUsualBytesPerValue);
     while ((pos_ = content_.find('<', pos_)) != std::string_view::npos) {
       const std::string_view rest = content_.substr(pos_);
       if (rest.starts_with("<!--")) {

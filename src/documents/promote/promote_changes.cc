@@ -372,7 +372,9 @@ Result<TextPromotionResult> promote_config_changes(ParseCache& cache, ConfigForm
   adapting.keep_keys = adapting.overwrite_keys = {};
   adapting.keep_keys_by_document = adapting.overwrite_keys_by_document = {};
   std::optional<std::string> adapted_base;
-  if (base) {
+  if (base == target) {
+    adapted_base = target;
+  } else if (base) {
     auto promoted = promote_config_text(cache, format, config_name, *base, target, adapting, deadline);
     adapted_base = promoted ? std::move(promoted->content) : std::string(*base);
   }
@@ -387,7 +389,9 @@ Result<TextPromotionResult> promote_config_changes(ParseCache& cache, ConfigForm
   }
   if (deadline.is_expired()) return fail(errors::CopyingKeysTimedOut{});
   TextPromotionResult result{.content = merged.content};
-  if (merged.content != target || !rules.overrides.empty()) {
+  if (merged.content == source && source != target && rules.overrides.empty() && rules.selected_keys.empty()) {
+    result = adapted;  // It had the same arguments.
+  } else if (merged.content != target || !rules.overrides.empty()) {
     TRY(result, promote_config_text(cache, format, config_name, merged.content, target, rules, deadline));
   }
   result.kept_keys = std::move(adapted.kept_keys);
