@@ -15,6 +15,7 @@ from harness.client import Client, config_path, draft_path, log_in, releases_pat
 from harness.command import Command
 from harness.errors import has_reason
 from harness.node import BINARY, Node, wait_until
+from harness.terminal import run_on_terminal
 
 SECRET = "password: correct-horse-battery\n"
 MASK = b"***"
@@ -461,6 +462,25 @@ def test_dry_runs_print_no_secret_into_the_log_of_a_pipeline(admin, cli, config_
     gray = start_gray(admin, address, encrypted, percent=1)
     for words in (("rollback", address, 3), ("change", "publish", gray["number"])):
         assert "".join(f"+{line}\n" for line in encrypted.splitlines()) in cli(*words, "--dry-run").stdout
+
+
+def test_diffs_print_a_secret_only_on_a_terminal(admin, cli, secret, tmp_path):
+    admin.put(draft_path(secret), b"password: drafted\n", expect=200)
+    admin.publish(secret, b"password: second\n")
+    gray = start_gray(admin, secret, "password: third\n", percent=1)["number"]
+    (tmp_path / "new.yaml").write_text("password: fourth\n")
+    for words in (
+        ("diff", secret),
+        ("diff", secret, "1..2"),
+        ("diff", secret, f"2..#{gray}"),
+        ("diff", secret, "--file", str(tmp_path / "new.yaml")),
+        ("change", "show", str(gray)),
+    ):
+        logged = cli(*words).stdout
+        assert "secret, content not shown" in logged and "password:" not in logged, words
+        assert "password: second" in cli(*words, "-o", "json").stdout, words
+        assert "second" in run_on_terminal(cli, *words, prompt="never shown", reply="")[1], words
+    assert "password:" not in cli("change", "publish", gray, "--dry-run").stdout
 
 
 def test_dry_runs_do_not_print_what_will_be_encrypted(admin, cli, app, config_with_secret, tmp_path):

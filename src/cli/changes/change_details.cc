@@ -13,6 +13,7 @@
 #include "cli/configs/release_output.h"
 #include "cli/i18n.h"
 #include "cli/table_output.h"
+#include "cli/terminal.h"
 
 namespace cc::cli {
 namespace {
@@ -35,19 +36,23 @@ std::string format_metadata_changes(const contract::EditResponse& edit) {
                               : tr("{}: will no longer be secret; all readers will see its content\n", address));
 }
 
+bool has_secret(const contract::EditResponse& edit) {
+  return edit.secret.value_or(false) || edit.base_secret.value_or(false);
+}
+
 std::string format_edit(const contract::EditResponse& edit) {
   const std::string address = edit.address.to_string();
   std::string text = format_metadata_changes(edit);
   if (edit.release_number != 0) text += tr("{}: release {}\n", address, edit.release_number);
   if (edit.outdated) text += tr("{}: outdated, because the config has changed since this edit was written\n", address);
+  const bool is_secret = has_secret(edit);
   if (edit.masked) {
     // An auditor gets no content of any config.
-    const bool is_secret = edit.secret.value_or(false) || edit.base_secret.value_or(false);
     return text + (is_secret ? secret_diff_placeholder(address)
                              : tr("{}: you do not have permission to see its content\n", address));
   }
   if (!edit.diff) return text + tr("{}: the content is no longer kept\n", address);
-  if (!edit.diff->empty()) return text + render_diff_for_terminal(*edit.diff);
+  if (!edit.diff->empty()) return text + render_diff_unless_logged(*edit.diff, address, is_secret);
   return text.empty() ? tr("{}: no difference\n", address) : text;
 }
 
@@ -186,7 +191,12 @@ std::string format_change_details(const contract::ChangeResponse& change) {
   if (!change.description.empty()) text += fmt::format("\n{}\n", escape_lines_for_terminal(change.description));
   text += '\n';
   if (change.summary && !change.summary->keys.empty()) text += format_key_summary(*change.summary) + "\n";
-  return text + format_edits(change) + format_threads(change.events) + format_timeline(change.events);
+  std::vector<ChangeEvent> events = change.events;
+  if (!is_stdout_tty() && std::ranges::any_of(change.edits, has_secret)) {
+    for (ChangeEvent& event : events)
+      event.quote.clear();
+  }
+  return text + format_edits(change) + format_threads(events) + format_timeline(events);
 }
 
 bool was_for_all_instances(const contract::ChangeResponse& change) {

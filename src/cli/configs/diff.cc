@@ -24,12 +24,12 @@ namespace cc::cli {
 namespace {
 
 // Returns whether there are differences, as all functions here that print them.
-Result<bool> print_unified_diff(Session& session, const std::string& unified, const std::string& from,
-                                const std::string& to) {
+Result<bool> print_unified_diff(Session& session, const DiffOptions& options, const std::string& unified,
+                                bool has_secret, const std::string& from, const std::string& to) {
   if (unified.empty() && session.output_format == OutputFormat::table)
     fmt::print(stderr, "{}", tr("{} and {} are identical\n", from, to));
   TRYV(session.print({{"from", from}, {"to", to}, {"equal", unified.empty()}, {"diff", unified}},
-                     [&] { return render_diff_for_terminal(unified); }));
+                     [&] { return render_diff_unless_logged(unified, options.left, has_secret); }));
   return !unified.empty();
 }
 
@@ -41,14 +41,15 @@ Result<bool> diff_with_file(Session& session, const DiffOptions& options, const 
   if (!before) return fail(Code::not_found, tr("{} is not published", options.left));
   if (before->is_masked) return fail(reveal_required_error(options.left));
   const std::string from = tr("{} (release {})", options.left, before->release_number);
-  return print_unified_diff(session, format_unified_diff(before->content, content, from, options.file), from,
-                            options.file);
+  return print_unified_diff(session, options, format_unified_diff(before->content, content, from, options.file),
+                            diff_could_expose_secret(*before, content), from, options.file);
 }
 
 // A draft, its base release, and the published release.
 struct DraftComparison {
   std::string draft, revision, base_release, base;
   std::optional<PublishedConfig> published;
+  bool has_secret = false;
 
   std::string published_release() const { return std::to_string(published ? published->release_number : 0); }
   bool is_outdated() const { return base_release != published_release(); }
@@ -66,12 +67,14 @@ Result<DraftComparison> fetch_draft_comparison(Session& session, const ConfigAdd
   sides.draft = std::move(draft.body);
   TRY(sides.published, fetch_published_config(session, address, read_consistency));
   if (!sides.is_outdated()) return sides;
+  sides.has_secret = !draft.header("X-Config-Secret").empty() || (sides.published && sides.published->is_secret);
   if (is_secret_masked(draft) || (sides.published && sides.published->is_masked))
     return fail(reveal_required_error(address.to_string()));
   if (sides.base_release == "0") return sides;
   TRY(const ReleaseNumber base_release, parse_uint(sides.base_release, "release"));
   TRY(http::ClientResponse base, fetch_release(session, address, base_release));
   if (is_secret_masked(base)) return fail(reveal_required_error(address.to_string()));
+  sides.has_secret = sides.has_secret || !base.header("X-Config-Secret").empty();
   sides.base = std::move(base.body);
   return sides;
 }
@@ -94,7 +97,8 @@ Result<bool> diff_three_way(Session& session, const DiffOptions& options, const 
             "{0} has changed since its draft was made from {1}.\n\nChanged by others ({1} to {2}):\n{3}\nChanged by "
             "the draft:\n{4}\nPublishing merges them. If both change one key, get the config, repeat your edit, and "
             "save it: config-center draft save {0} --file FILE\n",
-            options.left, base, current, render_diff_for_terminal(theirs), render_diff_for_terminal(yours));
+            options.left, base, current, render_diff_unless_logged(theirs, options.left, sides.has_secret),
+            render_diff_unless_logged(yours, options.left, sides.has_secret));
       }));
   return !theirs.empty() || !yours.empty();
 }
@@ -123,7 +127,8 @@ Result<bool> diff_releases(Session& session, const DiffOptions& options) {
     TRYV(session.print(lines));
     return !lines.at("equal").as_bool();
   }
-  return print_unified_diff(session, response.body, range.from, range.to);
+  return print_unified_diff(session, options, response.body, !response.header("X-Config-Secret").empty(), range.from,
+                            range.to);
 }
 
 // Whether the arguments mean one config and its releases, and not two scopes.

@@ -155,6 +155,11 @@ std::string secret_diff_placeholder(std::string_view address) {
   return tr("{}: secret, content not shown\n", address);
 }
 
+std::string render_diff_unless_logged(std::string diff_text, std::string_view address, bool has_secret) {
+  if (has_secret && !diff_text.empty() && !is_stdout_tty()) return secret_diff_placeholder(address);
+  return render_diff_for_terminal(std::move(diff_text));
+}
+
 std::string render_diff_for_terminal(std::string diff_text) {
   if (is_stdout_tty()) diff_text = escape_diff_for_terminal(diff_text);
   if (!is_color_enabled()) return diff_text;

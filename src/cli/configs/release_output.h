@@ -57,6 +57,8 @@ Result<> check_draft_revision(std::string_view address, std::string_view actual_
 
 // The line that replaces the diff of a secret config.
 std::string secret_diff_placeholder(std::string_view address);
+// Like render_diff_for_terminal(). A secret is shown only on a terminal, to keep it out of the logs of pipelines.
+std::string render_diff_unless_logged(std::string diff_text, std::string_view address, bool has_secret);
 // Formats a unified diff for output. On a terminal it is coloured, and invisible characters are shown.
 std::string render_diff_for_terminal(std::string diff_text);
 

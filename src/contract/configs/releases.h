@@ -127,7 +127,7 @@ inline constexpr Operation<ReleasesQuery, RawResponse> kReadReleases{
          {{{.status = 200,
             .description =
                 "Without parameters: the history, latest first; with release: one release; with diff: the differences",
-            .header_names = "X-Config-Source",
+            .header_names = "X-Config-Source X-Config-Secret",
             .openapi_content = R"({
        "application/json": {
          "schema": {"oneOf": [{"$ref": "#/components/schemas/ReleasePage"},

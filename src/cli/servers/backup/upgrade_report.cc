@@ -64,7 +64,7 @@ std::string format_upgrade_findings(const std::vector<UpgradeFinding>& findings)
          table.render();
 }
 
-bool has_secret(const ReleasePtr& release) {
+bool contains_secret(const ReleasePtr& release) {
   return release->is_secret || !find_encrypted_value(release->content.unchecked_bytes()).empty();
 }
 
@@ -79,7 +79,7 @@ UpgradeReport make_upgrade_report(const backup::UpgradeInventory& inventory, boo
   }
   UpgradeReport report{.findings = find_configs_read_differently(configs, is_from_1_1), .features = {}};
   if (!report.findings.empty()) report.features.push_back({"Merged configs", report.findings.front().address});
-  if (const auto secret = std::ranges::find_if(inventory.releases, has_secret); secret != inventory.releases.end())
+  if (const auto secret = std::ranges::find_if(inventory.releases, contains_secret); secret != inventory.releases.end())
     report.features.push_back({"Secrets", (*secret)->address_text});
   report.features.insert(report.features.end(), inventory.features.begin(), inventory.features.end());
   return report;

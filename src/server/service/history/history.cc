@@ -15,13 +15,19 @@
 namespace cc::service {
 namespace {
 
+struct DiffText {
+  std::string content{};
+  bool is_secret = false;
+};
+
 // Returns one side of a comparison, or nullopt if it is hidden from the caller.
-Result<std::optional<std::string>> load_diff_side(const RequestContext& ctx, const HistorySource& source,
-                                                  const ConfigAddress& address, const ReleasePtr& published,
-                                                  bool is_config_secret, DiffSide side) {
+Result<std::optional<DiffText>> load_diff_side(const RequestContext& ctx, const HistorySource& source,
+                                               const ConfigAddress& address, const ReleasePtr& published,
+                                               bool is_config_secret, DiffSide side) {
   if (side.kind == DiffSide::Kind::draft) {
     TRY(Draft draft, source.load_draft(ctx, address, is_config_secret));
-    return draft.md5.empty() ? std::nullopt : std::optional(std::move(draft.content));
+    if (draft.md5.empty()) return std::nullopt;
+    return DiffText{std::move(draft.content), draft.secret || is_config_secret};
   }
   ReleasePtr release = published;
   if (side.kind == DiffSide::Kind::release) {
@@ -31,9 +37,9 @@ Result<std::optional<std::string>> load_diff_side(const RequestContext& ctx, con
   if (side.kind == DiffSide::Kind::edit) {
     TRY(release, source.load_edit_content(address, side.change));
   }
-  if (!release || release->deleted) return std::string();
+  if (!release || release->deleted) return DiffText();
   if (is_hidden_from_caller(ctx, *release)) return std::nullopt;
-  return reveal_content(ctx, *release);
+  return DiffText{reveal_content(ctx, *release), release->is_secret};
 }
 
 }  // namespace
@@ -123,8 +129,11 @@ Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const Re
         TRY(auto second, load_diff_side(ctx, source, address, published, is_config_secret, after));
         // If one side is masked, the two are not compared: otherwise a caller could verify a guess of the secret.
         const std::string mask(kSecretMask);
-        if (!second) second = mask + (!first && before != after ? " (not compared)\n" : "\n");
-        return DiffContents{.before = std::move(first).value_or(mask + "\n"), .after = *std::move(second)};
+        if (!second) second = DiffText{mask + (!first && before != after ? " (not compared)\n" : "\n")};
+        if (!first) first = DiffText{mask + "\n"};
+        return DiffContents{.before = std::move(first->content),
+                            .after = std::move(second->content),
+                            .has_secret = first->is_secret || second->is_secret};
       });
 }
 

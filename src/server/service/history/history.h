@@ -42,6 +42,7 @@ struct DiffSide {
 
 struct DiffContents {
   std::string before, after;
+  bool has_secret = false;  // A side has a secret in clear text.
 };
 
 // Returns both sides as the caller may see them. The published side of an unpublished config is empty, so that a first

@@ -113,7 +113,7 @@ Task<Result<http::Response>> get_diff(service::ServiceContext& services, const s
   CO_TRY(service::DiffContents sides, co_await service::load_diff_contents(services, ctx, address, from, to));
   CO_TRYV(request.reserve_response_memory(2 * http::Chunk::kTargetBytes + sides.before.capacity() +
                                           sides.after.capacity()));
-  const bool unified = output == "unified";
+  const bool unified = output == "unified", has_secret = sides.has_secret;
   using DiffPtr = std::shared_ptr<DiffStream>;
   CO_TRY(const DiffPtr text, co_await service::run_on_worker(
                                  services, ctx, service::WorkKind::parse, [&](const Deadline&) -> Result<DiffPtr> {
@@ -121,6 +121,7 @@ Task<Result<http::Response>> get_diff(service::ServiceContext& services, const s
                                  }));
   http::Response response(200);
   response.add_header("Content-Type", unified ? "text/plain; charset=utf-8" : "application/json");
+  if (has_secret) response.add_header("X-Config-Secret", "true");
   co_return co_await http::make_chunked_response(std::move(response),
                                                  [text] { return http::make_ready_chunk(text->next()); });
 }
