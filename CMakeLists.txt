@@ -143,6 +143,7 @@ install(TARGETS config-center)
 if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND CC_UNITY_BATCH_SIZE GREATER 1)
   include(AgentProgram)
 endif()
+include(ClientProgram)
 
 if(BUILD_TESTING)
   add_subdirectory(tests)

@@ -1,7 +1,8 @@
 """components.py NAME PROGRAM DIR [FILE...]: describes the work of others that a package contains.
 
-NAME is config-center or config-center-agent, and each FILE a file of this system that is packed with PROGRAM. Writes
-into DIR: sbom.cdx.json (CycloneDX), third-party.txt.gz (the licenses), and status (as dpkg has it).
+NAME is config-center, config-center-agent or config-center-client, and each FILE a file of this system that is packed
+with PROGRAM. Writes into DIR: sbom.cdx.json (CycloneDX), third-party.txt.gz (the licenses), and status (as dpkg has
+it).
 For a cross build, script/package sets SYSROOT and TARGET_CC, and the Debian packages are those of the sysroot.
 """
 
@@ -26,6 +27,7 @@ DPKG_QUERY = ["dpkg-query", f"--root={SYSROOT}/"]
 
 # What is compiled or linked into each program, by one of its headers.
 COMMON_HEADERS = ["boost/version.hpp", "CLI/CLI.hpp", "toml++/toml.h", "fmt/format.h", "spdlog/spdlog.h", "stdio.h"]
+STATIC_HEADERS = [*COMMON_HEADERS, "yaml.h", "sodium.h", "openssl/ssl.h", "zlib.h", "zstd.h"]
 DEPENDENCY_HEADERS = {
     "config-center": [
         *COMMON_HEADERS,
@@ -38,7 +40,20 @@ DEPENDENCY_HEADERS = {
         "pugixml.hpp",
         "yaml-cpp/yaml.h",
     ],
-    "config-center-agent": [*COMMON_HEADERS, "yaml.h", "sodium.h", "openssl/ssl.h", "zlib.h", "zstd.h"],
+    "config-center-agent": STATIC_HEADERS,
+    "config-center-client": [
+        *STATIC_HEADERS,
+        "kainjow/mustache.hpp",
+        "unicode/uchar.h",
+        "absl/time/time.h",
+        "re2/re2.h",
+        "expat.h",
+        "ldap.h",
+        "archive.h",
+        "bzlib.h",
+        "lzma.h",
+        "nettle/aes.h",
+    ],
 }
 # Of docs/site/requirements.txt, those whose files are part of the documentation.
 DOCUMENTATION_PACKAGES = ["zensical", "zensical-ui"]

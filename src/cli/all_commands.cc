@@ -1,8 +1,10 @@
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "cli/cli.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/language.h"
 #include "cli/name_validation.h"
 #include "cli/role_advice.h"
@@ -81,6 +83,33 @@ constexpr CommandGroup kCommandGroups[] = {
     {"Servers", kServerCommands},
 };
 
+// The client's tables are computed by the compiler. A reference to another command would link that command's libraries.
+constexpr auto kClientReleaseCommands = [] {
+  std::array<CommandSpec, std::size(kReleaseCommands) - 1> commands{};
+  std::ranges::remove_copy(kReleaseCommands, commands.begin(), std::string_view("migrate"), &CommandSpec::name);
+  return commands;
+}();
+
+constexpr auto kClientAdministrationCommands = [] {
+  auto commands = std::to_array(kAdministrationCommands);
+  std::ranges::find(commands, std::string_view("user"), &CommandSpec::name)->register_command = add_client_user_command;
+  return commands;
+}();
+
+constexpr auto kServerCommandNames = [] {
+  std::array<std::string_view, std::size(kServerCommands)> names{};
+  std::ranges::transform(kServerCommands, names.begin(), &CommandSpec::name);
+  return names;
+}();
+
+constexpr CommandGroup kClientCommandGroups[] = {
+    {"Configs", kConfigCommands},
+    {"Changes", kChangeCommands},
+    {"Releases", kClientReleaseCommands},
+    {"Clients", kClientCommands},
+    {"Administration", kClientAdministrationCommands},
+};
+
 Error add_role_and_name_advice(Session& session, const CLI::App& command, Error error) {
   return add_name_suggestion(session, command, with_role_for_command(std::move(error), command));
 }
@@ -93,26 +122,46 @@ bool has_emergency_role(Session& session, std::string_view environment) {
          });
 }
 
+ProgramSpec make_program_spec(std::string description, std::string quick_start, std::span<const CommandGroup> groups) {
+  return {.description = std::move(description),
+          .quick_start = std::move(quick_start),
+          .groups = groups,
+          .options_footer =
+              "Verbs: add, list, show, set, delete. Also accepted: create, put, ls, get, update, remove, rm, revoke.\n"
+              "A TIME is 2026-12-24, 2026-12-24T22:00 (local), 2026-12-24T22:00+01:00, or a duration: 30m, 24h, 7d.\n",
+          .help_footer = "Every server has the documentation at /docs/: http://127.0.0.1:8848/docs/\n",
+          .validate_scopes = validate_scope_args,
+          .add_name_suggestion = add_role_and_name_advice,
+          .may_use_emergency = has_emergency_role};
+}
+
 }  // namespace
 
 int run_cli(int argc, char** argv) {
   set_language_from_env();
   return run_cli(
       argc, argv,
-      {.description = "A distributed configuration center: server, command-line client and operations tool.",
-       .quick_start = "Start here:\n"
-                      "  config-center demo                     try it with sample data; leaves nothing behind\n"
-                      "  config-center serve                    or run your own node\n"
-                      "  config-center login --username admin\n"
-                      "  config-center publish dev/shop/application.yaml --file application.yaml",
-       .groups = kCommandGroups,
-       .options_footer =
-           "Verbs: add, list, show, set, delete. Also accepted: create, put, ls, get, update, remove, rm, revoke.\n"
-           "A TIME is 2026-12-24, 2026-12-24T22:00 (local), 2026-12-24T22:00+01:00, or a duration: 30m, 24h, 7d.\n",
-       .help_footer = "Every server has the documentation at /docs/: http://127.0.0.1:8848/docs/\n",
-       .validate_scopes = validate_scope_args,
-       .add_name_suggestion = add_role_and_name_advice,
-       .may_use_emergency = has_emergency_role});
+      make_program_spec("A distributed configuration center: server, command-line client and operations tool.",
+                        "Start here:\n"
+                        "  config-center demo                     try it with sample data; leaves nothing behind\n"
+                        "  config-center serve                    or run your own node\n"
+                        "  config-center login --username admin\n"
+                        "  config-center publish dev/shop/application.yaml --file application.yaml",
+                        kCommandGroups));
+}
+
+int run_client_cli(int argc, char** argv) {
+  set_language_from_env();
+  ProgramSpec program =
+      make_program_spec(tr("The client of config-center. The commands for servers are in the full program."),
+                        "Start here:\n"
+                        "  config-center login --server https://config.example.com --username NAME\n"
+                        "  config-center publish dev/shop/application.yaml --file application.yaml",
+                        kClientCommandGroups);
+  program.missing_commands = {"migrate", "user reset-password"};
+  for (const std::string_view name : kServerCommandNames)
+    program.missing_commands.emplace_back(name);
+  return run_cli(argc, argv, program);
 }
 
 }  // namespace cc::cli

@@ -99,6 +99,29 @@ int report_usage_error(const UnknownArgs& unknown, const CLI::ParseError& error,
   return 2;
 }
 
+// Returns the command that the words name if the program leaves it out, and otherwise "".
+std::string find_missing_command(const CLI::App& root, const ProgramSpec& program, std::span<const std::string> args) {
+  const std::string word(find_command_word(root, args));
+  if (word.empty() || args.front() == "__complete") return "";
+  const auto next = std::ranges::find(args, word) + 1;
+  for (const std::string& name : program.missing_commands)
+    if (name == word || (next != args.end() && name == word + " " + *next)) return name;
+  return "";
+}
+
+int report_missing_command(const std::string& name, bool as_json) {
+  const std::string message =
+      tr("this is the client, which has no command \"{}\"; install the full program from the .deb or .tar.gz of the "
+         "same release",
+         name);
+  if (as_json) {
+    print_json_error(usage_error(message).error(), message);
+  } else {
+    fmt::print(stderr, "config-center: {}\n", message);
+  }
+  return 2;
+}
+
 // Whether the words contain -o json or -o yaml. Usage errors need the language before the words are parsed.
 bool has_structured_output(const std::vector<std::string>& args) {
   const auto is_structured_format = [](std::string_view value) { return value == "json" || value == "yaml"; };
@@ -244,6 +267,8 @@ int run_cli(int argc, char** argv, const ProgramSpec& program) {
   if (args.front() == "__texts") return print_help_texts(root);
   const bool as_json = has_structured_output(args);
   if (as_json) set_message_catalog({});
+  if (const std::string name = find_missing_command(root, program, args); !name.empty())
+    return report_missing_command(name, as_json);
   args = split_empty_option_values(args);
   session.args = args;
   try {

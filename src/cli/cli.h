@@ -4,6 +4,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.h"
 
@@ -32,6 +33,8 @@ struct ProgramSpec {
   // For `help options`, and for the end of --help; each line ends with "\n".
   std::string options_footer{}, help_footer{};
   std::string default_command{};  // runs if the first argument is an option; may be empty
+  // Commands of one or two words that only the full program has. The user is told where to get them.
+  std::vector<std::string> missing_commands{};
   // See name_validation.h. If these are null, names are not checked.
   Result<> (*validate_scopes)(Session& session, const CLI::App& command) = nullptr;
   Error (*add_name_suggestion)(Session& session, const CLI::App& command, Error error) = nullptr;
@@ -42,5 +45,7 @@ int run_cli(int argc, char** argv, const ProgramSpec& program);
 
 // Runs the command in argv. Returns the exit status, as docs/reference/cli.md lists them.
 int run_cli(int argc, char** argv);
+// The same without the commands that need the code of a node, or libcurl.
+int run_client_cli(int argc, char** argv);
 
 }  // namespace cc::cli

@@ -43,6 +43,7 @@ void add_instances_command(CLI::App& root, Session& session);
 // administration/
 void add_login_command(CLI::App& root, Session& session);
 void add_user_command(CLI::App& root, Session& session);
+void add_client_user_command(CLI::App& root, Session& session);  // without reset-password
 void add_ldap_command(CLI::App& root, Session& session);
 void add_roles_command(CLI::App& parent, Session& session);
 void add_whoami_command(CLI::App& parent, Session& session);

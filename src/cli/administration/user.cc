@@ -164,9 +164,22 @@ Result<> change_grants(Session& session, const UserOptions& options, bool revoke
   });
 }
 
-}  // namespace
+void add_reset_password_command(CLI::App& group, Session& session, const std::shared_ptr<UserOptions>& options) {
+  CLI::App* command =
+      add_command(group, "reset-password", "Reset a password without logging in; run this on a node's machine");
+  command->add_option("name", options->name, "Username")->required()->type_name("USER");
+  auto node = std::make_shared<NodeSettingsOptions>();
+  add_node_options(*command, node);
+  add_password_options(*command, options->password);
+  command->add_flag("--generate", options->generate, "Generate a random password and print it once (default)");
+  command->footer(format_examples({"config-center user reset-password admin --config /etc/config-center/config.yaml",
+                                   "config-center user reset-password admin --data-dir ./data --password-file new"}));
+  set_handler(*command, session, [&session, options, node] { return reset_user_password(session, *options, *node); });
+}
 
-void add_user_command(CLI::App& root, Session& session) {
+// `add_local_commands` adds those that run on a node's machine. It is a pointer, so that the client is linked without
+// them.
+void add_user_commands(CLI::App& root, Session& session, decltype(&add_reset_password_command) add_local_commands) {
   auto options = std::make_shared<UserOptions>();
   CLI::App* group = add_command_group(root, "user", "Manage users and their permissions");
   group->footer(format_examples({"config-center user add lilei --generate",
@@ -240,14 +253,7 @@ void add_user_command(CLI::App& root, Session& session) {
       format_examples({"config-center user password", "config-center user password lilei --password-file new"}));
   set_handler(*command, session, [&session, options] { return set_password(session, *options); });
 
-  command = add_named_command("reset-password", "Reset a password without logging in; run this on a node's machine");
-  auto node = std::make_shared<NodeSettingsOptions>();
-  add_node_options(*command, node);
-  add_password_options(*command, options->password);
-  command->add_flag("--generate", options->generate, "Generate a random password and print it once (default)");
-  command->footer(format_examples({"config-center user reset-password admin --config /etc/config-center/config.yaml",
-                                   "config-center user reset-password admin --data-dir ./data --password-file new"}));
-  set_handler(*command, session, [&session, options, node] { return reset_user_password(session, *options, *node); });
+  if (add_local_commands != nullptr) add_local_commands(*group, session, options);
 
   command = add_named_command("delete", "Delete a user");
   add_yes_flag(*command, session);
@@ -273,6 +279,16 @@ void add_user_command(CLI::App& root, Session& session) {
   add_roles_command(*group, session);
   add_whoami_command(*group, session);
   add_logout_command(*group, session);
+}
+
+}  // namespace
+
+void add_user_command(CLI::App& root, Session& session) {
+  add_user_commands(root, session, add_reset_password_command);
+}
+
+void add_client_user_command(CLI::App& root, Session& session) {
+  add_user_commands(root, session, nullptr);
 }
 
 }  // namespace cc::cli

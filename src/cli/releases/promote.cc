@@ -1,3 +1,4 @@
+#include "base/text/replace_all.h"
 #include "contract/configs/promote.h"
 
 #include <algorithm>
@@ -23,7 +24,6 @@
 #include "cli/terminal.h"
 #include "contract/scopes/environments.h"
 #include "documents/keys/value_kind.h"
-#include "operations/deploy/steps/shell_script.h"
 
 namespace cc::cli {
 namespace {
@@ -65,7 +65,8 @@ std::string shell_quote_key(const std::string& key) {
   const auto is_plain = [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("._-/@:").contains(c);
   };
-  return std::ranges::all_of(key, is_plain) ? key : deploy::shell_quote(escape_for_terminal(key));
+  if (std::ranges::all_of(key, is_plain)) return key;
+  return "'" + replace_all(escape_for_terminal(key), "'", R"('\'')") + "'";
 }
 
 // Asks for each missing value in the target. An empty answer is an error.
