@@ -298,12 +298,12 @@ test("the lines to connect a program name a config and a key that exist; refusal
   for (const name of [".NET", "Files", "curl"])
     await (await codeOf(name)).getByText("dev/guided/default/shop-prod.yaml").waitFor();
   await (await codeOf("Nacos")).getByText("nacos:shop-prod.yaml?group=guided").waitFor();
-  await (await codeOf("Java")).getByText('getConfig("shop-prod")').waitFor();
+  await (await codeOf("Apollo")).getByText('getConfig("shop-prod")').waitFor();
   await (await codeOf("Spring Cloud Config")).getByText("Set spring.config.import to shop-prod.yaml").waitFor();
-  for (const name of ["Go", "Python", "Node.js", "C++"]) {
+  for (const name of ["Java", "Go", "Python", "Node.js", "C++"]) {
     await (await codeOf(name)).getByText('"dev/guided"').waitFor();
     await (await codeOf(name)).getByText(`CONFIG_CENTER_SERVER=${console.url}`).waitFor();
-    await (await codeOf(name)).getByText("see Client libraries.").waitFor();
+    await (await codeOf(name)).getByText(`see the library for ${name}.`).waitFor();
   }
   await (await codeOf(".NET")).getByText('config["pool:max-size"]').waitFor();
   await (await codeOf("Shell")).getByText(`run dev/guided -- sh -c 'echo "$POOL_MAXSIZE"'`).waitFor();

@@ -56,8 +56,14 @@ test("a parser of YAML finds the names in the settings", async () => {
 });
 
 test("programs have the names in string literals", () => {
-  for (const [section, syntax] of Object.entries({ Go: "go", Python: "python", "Node.js": "js", "C++": "cpp" }))
+  for (const [section, syntax] of Object.entries({
+    Java: "java",
+    Go: "go",
+    Python: "python",
+    "Node.js": "js",
+    "C++": "cpp",
+  }))
     assert.ok(render(section, syntax).includes(JSON.stringify(scope)), section);
   for (const text of [JSON.stringify(names.application), '/apollo/qa%20eu"', 'getConfig("my app")'])
-    assert.ok(render("Java", "java").includes(text), text);
+    assert.ok(render("Apollo", "java").includes(text), text);
 });

@@ -140,7 +140,7 @@ def test_the_spring_boot_example_refuses_a_bad_value(tmp_path):
 
 
 def test_java(tmp_path, node, admin, environment):
-    command = compile_main(tmp_path, "apollo", doc_example(node, "java", "Java"))
+    command = compile_main(tmp_path, "apollo", doc_example(node, "java", "Apollo"))
     assert_follows(admin, command, tmp_path, environment)
 
 

@@ -1,5 +1,6 @@
 """The libraries as packages: their own tests, their versions, and what a release publishes."""
 
+import json
 import re
 import tarfile
 
@@ -26,8 +27,19 @@ VERSIONS = {
     "clients/java/spring-boot-starter/README.md": r"<version>(.+)<",
     "clients/java/spring-boot-starter/README.zh-CN.md": r"<version>(.+)<",
     "examples/spring-boot/pom.xml": r"config-center-spring-boot-starter</artifactId>\s+<version>(.+)<",
-    "docs/users/connect.md": r"(?:/go/v2@v|<version>)([\d.]+)",
-    "docs/users/libraries.md": r"/go/v2@v(\S+)",
+    "package.json": r'"version": "(.+)"',
+    **dict.fromkeys(
+        [
+            "docs/users/connect.md",
+            "docs/users/pipelines.md",
+            *(
+                f"clients/{language}/README{suffix}.md"
+                for language in ("cpp", "go", "python", "node")
+                for suffix in ("", ".zh-CN")
+            ),
+        ],
+        r"(?:/go/v2@v|<version>|RELEASES}?/|config.center-(?:client[-/]|cpp-)?)(\d+\.\d+\.\d+)",
+    ),
 }
 
 
@@ -41,14 +53,21 @@ def test_libraries_have_the_version_of_the_server():
     assert found == dict.fromkeys(VERSIONS, {VERSION})
 
 
+def test_manifest_at_the_root_has_the_entry_points_of_the_node_library():
+    root, library = (json.loads((ROOT / path / "package.json").read_text()) for path in (".", "clients/node"))
+    for field in ("name", "license", "exports", "main", "engines", "dependencies"):
+        assert root.get(field) == library.get(field), field
+
+
 def test_packages_are_built_with_their_license(tmp_path):
     clone = copy_sources(tmp_path / "clone", "clients", "script/package-libraries", "VERSION")
     run("git", "init", "--quiet", clone)
     run("git", "add", ".", cwd=clone)
-    run(clone / "script/package-libraries", "cpp", "node", "python")  # Java is in test_java_packages.py.
+    run(clone / "script/package-libraries", "cpp", "go", "node", "python")  # Java is in test_java_packages.py.
     out = clone / "build/libraries"
     assert {str(file.relative_to(out)) for file in out.glob("*/*")} == {
         f"cpp/config-center-cpp-{VERSION}.tar.gz",
+        f"go/config-center-go-{VERSION}.zip",
         f"node/config-center-{VERSION}.tgz",
         f"python/config_center-{VERSION}.tar.gz",
         f"python/config_center-{VERSION}-py3-none-any.whl",

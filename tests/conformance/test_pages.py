@@ -7,25 +7,20 @@ import pathlib
 import re
 import signal
 import subprocess
+import sys
 
 import pytest
 
 from harness import ROOT
 from harness.client import log_in
-from harness.conformance.subjects import LIBRARIES, copy_sources
+from harness.conformance.install_lines import blocks, serve_directory, write_program
+from harness.conformance.subjects import LIBRARIES, VERSION, copy_sources
 from harness.node import ADMIN_PASSWORD, BINARY, wait_until
+from harness.public_clients import run
 
 pytestmark = pytest.mark.long
 
-# The heading of its sections, the file of its program there, and the same program in examples/.
-LANGUAGES = {
-    "cpp": ("C++", "main.cc", "cpp/main.cc"),
-    "go": ("Go", "main.go", "go/main.go"),
-    "python": ("Python", "main.py", "python/shop.py"),
-    "node": ("Node.js", "main.mjs", "node/main.mjs"),
-    "java": ("Java", "Main.java", "java/Main.java"),
-}
-CONNECT, GUIDE = "docs/users/connect.md", "docs/users/libraries.md"
+GUIDE = "docs/users/libraries.md"
 CONFIG = "prod/shop/default/order.yaml"
 # How the examples are started in their directories.
 EXAMPLES = {
@@ -36,12 +31,6 @@ EXAMPLES = {
     "java": "mvn -q -f ../../clients/java/client package -DskipTests && "
     "java -cp ../../clients/java/client/target/config-center-client-*.jar Main.java",
 }
-
-
-def blocks(page, heading):
-    """(language, text) of each block of code in a section."""
-    section = (ROOT / page).read_text().partition(f"\n## {heading}\n")[2].partition("\n## ")[0]
-    return re.findall(r"^```(\w+)\n(.*?)^```", section, re.S | re.M)
 
 
 def step(number):
@@ -127,17 +116,6 @@ class User:
             self.admin.publish(CONFIG, "greeting: bye\n")
             prints(r"greeting\W+bye")
 
-    def pastes(self, page, language):
-        """Follows the section of a language. Returns its last command, which starts the program."""
-        heading, main, _ = LANGUAGES[language]
-        *steps, (_, start) = blocks(page, heading)
-        for kind, text in steps:
-            if kind == "sh":
-                self.runs(text)
-            else:
-                (self.directory / ("CMakeLists.txt" if kind == "cmake" else main)).write_text(text)
-        return start
-
 
 @pytest.fixture
 def user(make_node, tmp_path):
@@ -145,30 +123,37 @@ def user(make_node, tmp_path):
 
 
 @pytest.mark.parametrize("language", LIBRARIES)
-def test_program_of_the_guide_follows_changes(user, language):
-    user.sees_changes(user.pastes(GUIDE, language))
-
-
-@pytest.mark.parametrize("language", [library for library in LIBRARIES if library != "java"])
-def test_program_of_connect_follows_changes(user, language):
-    user.export_access_key()
-    user.sees_changes(user.pastes(CONNECT, language))
+def test_program_of_connect_follows_changes(user, language, tmp_path):
+    """tests/installation does this with a whole release, and without caches."""
+    source = copy_sources(tmp_path / "source", f"clients/{language}", "script/package-libraries", "VERSION")
+    run("git", "init", "--quiet", source)
+    run("git", "add", ".", cwd=source)
+    run(source / "script/package-libraries", language)
+    with serve_directory(tmp_path / "releases") as url:
+        script = ROOT / "packaging/release_directory.py"
+        run(sys.executable, script, tmp_path / "releases", url, VERSION, "--libraries", source / "build/libraries")
+        # Go would keep this build of the module for the next run, in which the same version has other content.
+        user.variables |= {"RELEASES": url, "GOMODCACHE": str(tmp_path / "modules"), "GOFLAGS": "-modcacherw"}
+        user.export_access_key()
+        install, start = write_program(language, user.directory)
+        user.runs(install)
+        user.sees_changes(start)
 
 
 @pytest.mark.parametrize("language", LIBRARIES)
-def test_example_follows_changes_and_is_the_program_of_the_guide(user, language):
-    heading, _, example = LANGUAGES[language]
-    assert (ROOT / "examples" / example).read_text() in [text for _, text in blocks(GUIDE, heading)]
+def test_example_follows_changes(user, language):
     user.export_access_key()
     user.sees_changes(f'cd "$CLONE/examples/{language}" && {EXAMPLES[language]}')
 
 
 @pytest.mark.parametrize("language", ["python"])
 def test_program_of_the_readme_reads_its_config(user, language):
-    start = user.pastes(GUIDE, language)
+    install, _ = step(2)
+    user.continues_after(install)
     [(_, program)] = blocks("README.md", "Connect a program")
     (user.directory / "main.py").write_text(program)
-    assert user.runs(start) == "hello\n"
+    user.export_access_key()
+    assert user.runs(".venv/bin/python main.py") == "hello\n"
 
 
 @pytest.mark.parametrize("language", ["python"])
