@@ -64,6 +64,8 @@ AREAS = {area.name: area for area in [
     Area("differential", "the same requests to real Consul and Spring servers", "release", "clients differential"),
     Area("frameworks", "Dubbo, Micronaut, flagd, OpenTofu and others as clients", "release", "clients frameworks"),
     Area("starter", "our Spring Boot starter in small fleets, beside each client", "release", "java"),
+    Area("installation", "the client and the libraries, installed from a release directory and from Git", "release",
+         "libraries java", "config-center config-center-client", preset="package"),
     Area("vault", "the root key in Vault", "release", "vault"),
     Area("artifacts", "packages, generated files, the Helm chart and the playground", "ci", "services operations helm", PROGRAMS),
     Area("cluster", "real clusters under faults", "ci short release stress", "services faults", f"{PROGRAM} disk_faults"),
