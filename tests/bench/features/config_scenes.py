@@ -1,13 +1,16 @@
 """The features that work on many configs or applications."""
 
 import base64
+import contextlib
 import json
 
 from features.scene import CHANGE_NUMBER, Scene, feature
 from harness.changes import change_path, stop
 from harness.client import config_path
+from harness.fake_apollo import FakeApollo
 from harness.fake_nacos import FakeNacos
-from harness.node import free_port
+from harness.node import free_port, wait_until
+from harness.receivers import Endpoint
 from harness.zip_files import make_uncompressed_zip, read_zip
 
 
@@ -278,4 +281,42 @@ class NacosServer(Scene):
             self.cli("migrate", "run", plan, step="run", shows="no differences")
 
 
-SCENES = [ConfigsOfOneApplication, ConfigsOfOneEnvironment, Applications, NacosServer]
+class ApolloServer(Scene):
+    usual_size, unit = 30, "namespaces in Apollo"
+
+    def prepare(self):
+        pass
+
+    @feature("migrate from Apollo")
+    def migrate(self):
+        environment, plan = self.make_name(), f"{self.make_name()}.yaml"
+        with FakeApollo() as old:
+            for number in range(self.size):
+                location = f"{environment}-{number // 10}/default/{self.make_name()}"
+                for _ in range(2):
+                    old.release(location, self.make_document().entries())
+            source = old.url, "--from", "apollo", "--to", environment
+            self.cli("migrate", "plan", *source, "--plan", plan, step="plan", shows=plan)
+            self.cli("migrate", "run", plan, step="run", shows="no differences")
+
+
+class Subscriptions(Scene):
+    usual_size, unit = 10, "subscriptions"
+
+    def prepare(self):
+        self.node.restart(notifications_receivers="any")
+        self.receiver = self.resources.enter_context(contextlib.closing(Endpoint()))
+        for number in range(self.size):
+            subscription = {"environment": "dev", "form": "webhook", "address": f"{self.receiver.url}/{number}"}
+            self.admin.put(f"/v1/notifications/subscriptions/hook-{number}", subscription, expect=201)
+
+    @feature("notifications")
+    def notify(self):
+        self.receiver.received.clear()
+        with self.measure("a publish reaches all", "HTTP"):
+            self.admin.publish("dev/shop/default/application.yaml", self.make_document().text)
+            wait_until(lambda: len({path for path, _ in self.receiver.received}) == self.size, "all have the message")
+        self.cli("notify", "list", step="list", shows=f"hook-{self.size - 1}")
+
+
+SCENES = [ConfigsOfOneApplication, ConfigsOfOneEnvironment, Applications, NacosServer, ApolloServer, Subscriptions]

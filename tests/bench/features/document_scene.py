@@ -7,6 +7,7 @@ from features.scene import CHANGE_NUMBER, Scene, feature
 from features.shapes import SHAPES, YAML
 from harness.changes import change_path, open_change, stop
 from harness.client import config_path, draft_path, releases_path
+from harness.command import Command
 from harness.node import wait_until
 
 SCHEMA = {
@@ -94,6 +95,13 @@ class LargeDocument(Scene):
     def get(self):
         self.http("GET", config_path(self.address), shows=self.document.latest_value)
         self.cli("get", self.address, shows=self.document.latest_value)
+
+    @feature("edit", is_ordinary)
+    def edit_in_editor(self):
+        edited = self.command.home / self.write_file(self.name, self.edit())
+        command = Command(self.command.home, self.node, CONFIG_CENTER_TOKEN=self.admin.token, EDITOR=f"cp {edited}")
+        self.cli("edit", self.address, "--yes", command=command, shows="release")
+        assert self.document.latest_value in self.admin.read(self.address).text
 
     @feature("get a key", has_keys)
     def get_key(self):
