@@ -1,4 +1,3 @@
-#include "base/text/replace_all.h"
 #include "contract/configs/promote.h"
 
 #include <algorithm>
@@ -10,6 +9,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/text/replace_all.h"
 #include "cli/address.h"
 #include "cli/changes/change_option.h"
 #include "cli/commands.h"
