@@ -9,7 +9,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/text/replace_all.h"
+#include "base/text/shell_quote.h"
 #include "cli/address.h"
 #include "cli/changes/change_option.h"
 #include "cli/commands.h"
@@ -65,8 +65,7 @@ std::string shell_quote_key(const std::string& key) {
   const auto is_plain = [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("._-/@:").contains(c);
   };
-  if (std::ranges::all_of(key, is_plain)) return key;
-  return "'" + replace_all(escape_for_terminal(key), "'", R"('\'')") + "'";
+  return std::ranges::all_of(key, is_plain) ? key : shell_quote(escape_for_terminal(key));
 }
 
 // Asks for each missing value in the target. An empty answer is an error.

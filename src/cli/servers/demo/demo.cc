@@ -13,6 +13,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
+#include "base/text/shell_quote.h"
 #include "base/text/table.h"
 #include "cli/commands.h"
 #include "cli/deferred_signals.h"
@@ -46,7 +47,7 @@ std::string welcome_text(const std::string& console, const Path& env_file) {
             "  4. Publish or stop the gray release of petclinic-gateway in prod.\n"
             "  5. Roll back one of the recent changes.") +
          "\n\n" + tr("To use the command line, run this in another terminal:") +
-         fmt::format("\n  source {}\n  config-center list prod\n\n", deploy::shell_quote(env_file.string())) +
+         fmt::format("\n  source {}\n  config-center list prod\n\n", shell_quote(env_file.string())) +
          tr("Ctrl-C ends the demo and deletes its data. Changes that the instances receive appear below.") + "\n";
 }
 

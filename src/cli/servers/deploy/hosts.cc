@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/text/shell_quote.h"
 #include "base/text/text.h"
 #include "cli/commands.h"
 #include "cli/i18n.h"
@@ -40,7 +41,7 @@ Result<int> run_deploy_exec(Session& session, const HostsOptions& options) {
   TRY(const auto hosts, select_hosts(installation.topology, options.hosts));
   std::string command;
   for (const std::string& arg : options.args)
-    command += (command.empty() ? "" : " ") + (options.args.size() == 1 ? arg : deploy::shell_quote(arg));
+    command += (command.empty() ? "" : " ") + (options.args.size() == 1 ? arg : shell_quote(arg));
   command += '\n';
   boost::json::array results;
   int status = 0;

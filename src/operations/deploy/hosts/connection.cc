@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text/shell_quote.h"
 #include "base/text/text.h"
 #include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/steps/shell_script.h"

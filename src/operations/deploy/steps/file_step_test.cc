@@ -6,6 +6,7 @@
 #include "base/system/file.h"
 #include "base/system/process.h"
 #include "base/test_errors.h"
+#include "base/text/shell_quote.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
 #include "operations/deploy/test_util.h"

@@ -9,7 +9,7 @@
 
 #include "base/error_json.h"
 #include "base/errors.h"
-#include "base/text/replace_all.h"
+#include "base/text/shell_quote.h"
 #include "base/text/text.h"
 #include "embedded/host_scripts.h"
 
@@ -68,10 +68,6 @@ std::string unwrap_json_errors(std::string_view output) {
 }
 
 }  // namespace
-
-std::string shell_quote(std::string_view text) {
-  return "'" + replace_all(text, "'", R"('\'')") + "'";
-}
 
 std::string make_heredoc(std::string_view content) {
   const std::string end = heredoc_delimiter(content);

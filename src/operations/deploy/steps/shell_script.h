@@ -10,9 +10,6 @@
 
 namespace cc::deploy {
 
-// Quotes the text as one word.
-std::string shell_quote(std::string_view text);
-
 // Passes `content` to the command before it as standard input: "cat >file" + make_heredoc(content). Adds a newline at
 // the end if there is none.
 std::string make_heredoc(std::string_view content);
