@@ -3,10 +3,11 @@
 import itertools
 
 from harness import api_operations as api
-from harness.client import config_path
+from harness.client import config_path, log_in
 from harness.errors import has_reason
 from harness.node import wait_until
 from harness.upgrade import next_release
+from harness.zip_files import make_zip, read_zip
 
 CONFIG = "dev/shop/default/a.txt"
 NOT_COMMANDS = api.MEMBERSHIP_OPERATIONS | api.DATABASE_OPERATIONS | api.COOKIE_OPERATIONS | api.LOGOUT_OPERATIONS
@@ -46,6 +47,20 @@ def test_a_failure_at_each_write_of_each_change_leaves_three_equal_nodes(make_cl
     cluster.start()
     cluster.wait_converged()
     assert cluster.client(2).read(CONFIG).body == b"still possible"
+
+
+def test_a_large_import_that_fails_halfway_says_so_and_can_be_repeated(make_node):
+    node = make_node()
+    inject_failures(node)
+    admin = log_in(node)
+    done = {f"a{number // 10}/default/{number}.txt": b"1" for number in range(100)}
+    files = done | {f"large/default/{number}.txt": b"1" for number in range(1000)}
+    # Only the command of the large application has so many writes.
+    failed = admin.post("/v1/import/dev", make_zip(files), headers={"X-Request-Id": "fail-write-900"})
+    assert has_reason(failed, "import_interrupted", count=100, total=1100)
+    assert read_zip(admin.get("/v1/export/dev", expect=200).body) == done
+    admin.post("/v1/import/dev", make_zip(files), expect=200)
+    assert read_zip(admin.get("/v1/export/dev", expect=200).body) == files
 
 
 def test_released_program_ignores_a_request_to_fail(make_cluster):

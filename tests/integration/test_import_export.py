@@ -124,3 +124,16 @@ def test_a_large_import_takes_several_revisions_of_whole_applications(admin, app
     files |= {f"{app}-000/default/1.txt": b"2", f"{app}-109/default/1.txt": b"2"}
     small = admin.post(f"/v1/import/{app}", make_zip(files), expect=200).json()
     assert {each["revision"] for each in small["published"] if not each.get("unchanged")} == {small["revision"]}
+
+
+def test_a_refused_application_holds_back_no_other_of_a_large_import(admin, app):
+    admin.put(f"/v1/environments/{app}", {"declared_applications_only": True}, expect=201)
+    for number in range(110):
+        if number != 57:
+            admin.put(f"/v1/applications/{app}-{number:03}", {}, expect=201)
+    files = make_large_import(app)
+    outcome = admin.post(f"/v1/import/{app}", make_zip(files), expect=200).json()
+    assert [each["address"] for each in outcome["refused_applications"]] == [f"{app}/{app}-057"]
+    expected = {name: content for name, content in files.items() if not name.startswith(f"{app}-057/")}
+    assert sorted(each["address"] for each in outcome["published"]) == [f"{app}/{name}" for name in sorted(expected)]
+    assert read_zip(admin.get(f"/v1/export/{app}", expect=200).body) == expected

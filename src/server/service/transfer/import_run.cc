@@ -209,9 +209,8 @@ class ImportRun {
     const auto is_change = [&](const ImportFile* file) { return differs(*file); };
     const auto done = std::ranges::count_if(committed_, is_change), total = std::ranges::count_if(files_, is_change);
     if (ctx_.dry_run || done == 0 || std::cmp_less_equal(total, kMaxChangesOfUndividedImport)) return cause;
-    return errors::ImportInterrupted{.count = static_cast<std::uint64_t>(done),
-                                     .total = static_cast<std::uint64_t>(total),
-                                     .cause = std::move(cause)};
+    return errors::ImportInterrupted{
+        .count = static_cast<std::uint64_t>(done), .total = static_cast<std::uint64_t>(total), .cause = cause};
   }
 
   Task<Result<>> submit_all() {
