@@ -137,3 +137,13 @@ def test_a_refused_application_holds_back_no_other_of_a_large_import(admin, app)
     expected = {name: content for name, content in files.items() if not name.startswith(f"{app}-057/")}
     assert sorted(each["address"] for each in outcome["published"]) == [f"{app}/{name}" for name in sorted(expected)]
     assert read_zip(admin.get(f"/v1/export/{app}", expect=200).body) == expected
+
+
+def test_apply_says_how_to_undo_an_import_of_several_revisions(admin, cli, app, tmp_path):
+    def apply(files):
+        (tmp_path / "files.zip").write_bytes(make_zip(files))
+        return cli("apply", tmp_path / "files.zip", "--to", app, "--yes").stderr
+
+    admin.put(f"/v1/environments/{app}", {}, expect=201)
+    assert "several revisions" not in apply(make_large_import(app, applications=5))
+    assert f"config-center rollback {app} --to TIME" in apply(make_large_import(app))

@@ -483,6 +483,15 @@ def test_diffs_print_a_secret_only_on_a_terminal(admin, cli, secret, tmp_path):
     assert "password:" not in cli("change", "publish", gray, "--dry-run").stdout
 
 
+def test_blame_prints_a_secret_only_on_a_terminal_or_on_request(admin, cli, address):
+    admin.publish(address, b"password: first\n")
+    admin.publish(address, b"password: second\n", secret="true")
+    for words in ("explain", address), ("explain", address, "--release", "1"):
+        assert cli(*words).stdout == f"{address}: secret, content not shown\n"
+        assert "password:" in cli(*words, "--reveal").stdout
+        assert "password:" in run_on_terminal(cli, *words, prompt="never shown", reply="")[1]
+
+
 def test_dry_runs_do_not_print_what_will_be_encrypted(admin, cli, app, config_with_secret, tmp_path):
     address, file = config_with_secret, tmp_path / "configs/application.yaml"
     file.parent.mkdir()

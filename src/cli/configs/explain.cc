@@ -17,6 +17,7 @@
 #include "cli/option_validators.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
+#include "cli/terminal.h"
 
 namespace cc::cli {
 namespace {
@@ -210,6 +211,8 @@ Result<> run_blame(Session& session, const ExplainOptions& options) {
                    options.read_consistency));
   if (session.output_format != OutputFormat::table) return session.print(result.json);
   TRY(const http::ClientResponse release, fetch_release(session, address, result.release_number));
+  if (!options.request.reveal && !release.header("X-Config-Secret").empty() && !is_stdout_tty())
+    return session.print(result.json, secret_diff_placeholder(address.to_string()));
   return session.print(result.json, [&] { return format_blame(result, release.body); });
 }
 
@@ -218,7 +221,7 @@ Result<int> run_explain(Session& session, const ExplainOptions& options) {
   const bool is_config =
       (std::ranges::count(options.scope, '/') > 2 && !options.scope.ends_with('/')) || options.release_number;
   if (!request.key.empty() || !is_config) return explain_value(session, options);
-  if (!request.apollo_namespace.empty() || request.profiles || request.configs || request.reveal)
+  if (!request.apollo_namespace.empty() || request.profiles || request.configs)
     return usage_error(tr("{} is required", "KEY"));
   TRYV(run_blame(session, options));
   return 0;

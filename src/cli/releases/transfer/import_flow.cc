@@ -161,6 +161,13 @@ std::string format_changes_of_import(Session& session, const contract::ImportRes
   return out;
 }
 
+// To roll back the revision that the summary names would then undo only a part.
+bool has_several_revisions(const contract::ImportResponse& outcome) {
+  return std::ranges::any_of(outcome.published, [&](const contract::ImportedConfig& config) {
+    return !config.unchanged && config.release_number != 0 && config.revision != outcome.revision;
+  });
+}
+
 Result<> print_import_result(Session& session, ImportResult outcome, const ImportOptions& options,
                              const OriginalNamesByPath& sources, const std::string& diff,
                              const std::string& verification) {
@@ -171,6 +178,11 @@ Result<> print_import_result(Session& session, ImportResult outcome, const Impor
   if (options.show_diff) outcome.json.as_object()["diff"] = diff;
   report_import_warnings(session, outcome);
   const std::string unpublished = session.dry_run ? "" : format_changes_of_import(session, outcome);
+  if (!session.dry_run && outcome.changes.empty() && !options.is_migration() && has_several_revisions(outcome))
+    session.add_notice(
+        tr("this took several revisions; to undo all of it, name a time before it: config-center "
+           "rollback {} --to TIME",
+           options.target_scope));
   return session.print(outcome.json, [&] {
     std::array<std::size_t, 2> counts{};  // changed, unchanged
     const bool foreign = options.is_migration();
