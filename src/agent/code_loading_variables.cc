@@ -4,6 +4,7 @@
 #include <array>
 #include <string_view>
 
+#include "agent/errors.h"
 #include "base/text/text.h"
 
 namespace cc::agent {
@@ -43,8 +44,6 @@ constexpr auto kCodeLoadingPrefixes = std::to_array<std::string_view>(
      "DOTNET_DiagnosticPorts", "DOTNET_GCName", "DOTNET_GCPath", "DOTNET_HOSTINGSTARTUPASSEMBLIES",
      "ASPNETCORE_HOSTINGSTARTUPASSEMBLIES", "CORECLR_", "COMPlus_"});
 
-}  // namespace
-
 bool can_load_code(std::string_view name, std::string_view value) {
   // An interactive shell expands ENV and runs that file. But most often it names a stage, such as "production".
   if (name == "ENV") return value.find_first_of("/$`~") != std::string_view::npos;
@@ -52,6 +51,16 @@ bool can_load_code(std::string_view name, std::string_view value) {
          std::ranges::any_of(kCodeLoadingPrefixes, [&](std::string_view prefix) {
            return equals_ignore_case(name.substr(0, prefix.size()), prefix);
          });
+}
+
+}  // namespace
+
+Result<> check_variables_load_no_code(const RenderedEnvVariables& variables, std::span<const std::string> allowed) {
+  for (const auto& [name, value] : variables.values) {
+    if (can_load_code(name, value) && std::ranges::count(allowed, name) == 0)
+      return fail(errors::AgentVariableLoadsCode{.name = name, .key = variables.key_by_name.at(name)});
+  }
+  return {};
 }
 
 }  // namespace cc::agent

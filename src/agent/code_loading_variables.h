@@ -1,11 +1,16 @@
 // The environment variables with which whoever publishes a config could run code in a program.
 #pragma once
 
-#include <string_view>
+#include <span>
+#include <string>
+
+#include "agent/environment_variables.h"
+#include "base/result.h"
 
 namespace cc::agent {
 
-// Returns true if a shell, the dynamic linker or a common runtime would load or run code that this variable names.
-bool can_load_code(std::string_view name, std::string_view value);
+// Fails if a shell, the dynamic linker or a common runtime would load or run code that one of the variables names,
+// unless it is `allowed`.
+Result<> check_variables_load_no_code(const RenderedEnvVariables& variables, std::span<const std::string> allowed);
 
 }  // namespace cc::agent

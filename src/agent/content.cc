@@ -3,6 +3,7 @@
 #include <map>
 #include <utility>
 
+#include "agent/code_loading_variables.h"
 #include "agent/environment_variables.h"
 #include "agent/errors.h"
 #include "agent/merged_configs.h"
@@ -73,6 +74,7 @@ Result<RenderedContent> render_content(const ContentSettings& settings, const Co
         keys, {.style = settings.key_options.variable_style, .verbatim_keys = merged.variable_names});
     for (const std::string& warning : variables.warnings)
       options.on_warning(warning);
+    TRYV(check_variables_load_no_code(variables, settings.key_options.allowed_variables));
     content.text = render_env_file(variables);
   } else {
     const ConfigFormat format = settings.render_mode == RenderMode::json ? ConfigFormat::json : ConfigFormat::yaml;

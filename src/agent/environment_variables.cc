@@ -122,10 +122,6 @@ RenderedEnvVariables to_env_variables(const FlatKeyValues& key_values, const Env
           "{} is not set: a name can have only letters, digits, \"_\", \".\" and \"-\"", escape_unprintable(name)));
       continue;
     }
-    if (name.starts_with("LD_") && !naming.allows_linker_names) {
-      variables.warnings.push_back(fmt::format("{} is not set: names that begin with LD_ are not allowed", name));
-      continue;
-    }
     if (value.contains('\0')) {
       variables.warnings.push_back(fmt::format("{} is not set: its value contains a null character", name));
       continue;

@@ -24,8 +24,7 @@ std::string to_env_variable_name(std::string_view key, EnvNameStyle style = EnvN
 struct EnvNamingRules {
   std::string prefix{};
   EnvNameStyle style = EnvNameStyle::spring;
-  KeyNames verbatim_keys{};          // Keys that already are variable names, so `style` does not apply.
-  bool allows_linker_names = false;  // Keeps the names that begin with LD_, for a caller that checks them itself.
+  KeyNames verbatim_keys{};  // Keys that already are variable names, so `style` does not apply.
 
   std::string to_env_name(std::string_view key) const;
 };
@@ -46,8 +45,7 @@ struct RenderedEnvVariables {
   std::vector<std::string> warnings;  // Name collisions and invalid values.
 };
 
-// If two keys have the same variable name, the later one wins. By default, names that begin with LD_ are skipped,
-// because they can load other code into a program.
+// If two keys have the same variable name, the later one wins.
 RenderedEnvVariables to_env_variables(const FlatKeyValues& key_values, const EnvNamingRules& naming = {});
 
 // Like to_env_variables(), but also skips names that a shell would parse as a command, such as those that start with a

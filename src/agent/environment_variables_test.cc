@@ -38,10 +38,10 @@ TEST(Variables, AddsThePrefix) {
   EXPECT_THAT(variables.warnings, IsEmpty());
 }
 
-TEST(Variables, OmitsDangerousNamesAndInvalidValues) {
-  const RenderedEnvVariables variables = to_env_variables({{"ld.preload", "/tmp/x.so"}, {"a", std::string("b\0c", 3)}});
+TEST(Variables, OmitsInvalidValues) {
+  const RenderedEnvVariables variables = to_env_variables({{"a", std::string("b\0c", 3)}});
   EXPECT_THAT(variables.values, IsEmpty());
-  EXPECT_EQ(variables.warnings.size(), 2u);
+  EXPECT_EQ(variables.warnings.size(), 1u);
 }
 
 TEST(Placeholders, UseVariablesOfThisProcess) {

@@ -83,14 +83,6 @@ Result<> decrypt_variable_values(FlatKeyValues& keys, const ConfigSet& configs, 
   return {};
 }
 
-Result<> check_variables_load_no_code(const ChildProcessSettings& settings, const RenderedEnvVariables& variables) {
-  for (const auto& [name, value] : variables.values) {
-    if (can_load_code(name, value) && std::ranges::count(settings.allowed_variables, name) == 0)
-      return fail(errors::AgentVariableLoadsCode{.name = name, .key = variables.key_by_name.at(name)});
-  }
-  return {};
-}
-
 // Returns the variables to add to the inherited environment, and updates `sources`. Fails with not_found if a config
 // does not exist.
 Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const ConfigSet& configs,
@@ -112,8 +104,7 @@ Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const Confi
   PlaceholderOptions options{.use_relaxed_binding = true};
   const EnvNamingRules naming{.prefix = settings.variable_prefix,
                               .style = settings.key_options.variable_style,
-                              .verbatim_keys = merged.variable_names,
-                              .allows_linker_names = true};
+                              .verbatim_keys = merged.variable_names};
   if (!settings.override_existing_env) options.env_override_naming = naming;
   const auto resolve = [&](const FlatKeyValues& written) { return resolve_placeholders_with_env(written, options); };
   TRY(FlatKeyValues keys,
@@ -136,7 +127,7 @@ Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const Confi
     });
     if (!preserved.empty()) log.info("existing variables are not replaced", {{"variables", preserved}});
   }
-  TRYV(check_variables_load_no_code(settings, variables));
+  TRYV(check_variables_load_no_code(variables, settings.key_options.allowed_variables));
   return std::move(variables.values);
 }
 

@@ -21,7 +21,6 @@ struct ChildProcessSettings {
   std::vector<std::string> profiles;
   std::string variable_prefix;
   KeyRenderOptions key_options{};
-  std::vector<std::string> allowed_variables;       // Those that configs may set although they can load code.
   bool override_existing_env = false;               // also replace variables that are already set
   std::chrono::milliseconds start_timeout{10'000};  // How long to wait for a server at startup.
   ProbeUrls probe_urls;                             // Not used with ConfigChangeMode::none.

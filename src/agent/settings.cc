@@ -36,6 +36,7 @@ Result<RenderMode> parse_render_mode(std::string_view text) {
 void read_key_options(YamlFieldReader& fields, KeyRenderOptions& key_options) {
   fields.read_with_parser<EnvNameStyle>("variable_style", key_options.variable_style, parse_env_name_style);
   fields.read("keep_placeholders", key_options.keep_placeholders);
+  fields.read("allow_variables", key_options.allowed_variables);
 }
 
 void read_content_settings(YamlFieldReader& fields, ContentSettings& content) {

@@ -21,6 +21,7 @@ enum class RenderMode { raw, from_template, env, properties, json, yaml };
 struct KeyRenderOptions {
   EnvNameStyle variable_style = EnvNameStyle::spring;
   bool keep_placeholders = false;
+  std::vector<std::string> allowed_variables{};  // Those that configs may set although they can load code.
   bool operator==(const KeyRenderOptions&) const = default;
 };
 

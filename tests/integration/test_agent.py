@@ -176,6 +176,19 @@ def test_run_refuses_a_variable_that_loads_code_unless_it_is_allowed(reader, adm
     assert parse_variables(reader(*run, "--allow-variable", name, *program).stdout)[name] == "/nowhere"
 
 
+def test_an_env_file_gets_no_variable_that_loads_code_unless_it_is_allowed(reader, admin, address):
+    def run_agent(expect, **options):
+        file = {"path": str(output), "format": "env", "configs": [address], **options}
+        (reader.home / "agent.yaml").write_text(json.dumps({"files": [file]}))
+        return reader("agent", "--config", reader.home / "agent.yaml", "--once", expect=expect)
+
+    output = reader.home / "out.env"
+    admin.publish(address, b"node.options: --require=/nowhere\n")
+    assert has_reason(run_agent(1).stderr, "agent_variable_loads_code", name="NODE_OPTIONS") and not output.exists()
+    run_agent(0, allow_variables=["NODE_OPTIONS"])
+    assert output.read_text() == 'NODE_OPTIONS="--require=/nowhere"\n'
+
+
 def test_run_sets_variables_that_only_resemble_those_that_load_code(reader, admin, address):
     admin.publish(address, b"env: production\nnode.env: production\ndata.path: /data\n")
     seen = parse_variables(reader("run", "--from", address, "--", "env").stdout)

@@ -340,6 +340,14 @@ def test_names_and_placeholders_of_variables_follow_the_settings(api, run_once, 
     assert api.data("configmaps/a") == api.data("secrets/a") == variables
 
 
+def test_an_object_gets_no_variable_that_loads_code_unless_it_is_allowed(api, run_once, admin, address):
+    admin.publish(address, b"ld.preload: /nowhere.so\n")
+    refused = run_once({"config_map": "a", "variables": address}, expect=1)
+    assert has_reason(refused, "agent_variable_loads_code", name="LD_PRELOAD")
+    run_once({"config_map": "a", "variables": address, "allow_variables": "LD_PRELOAD"})
+    assert api.data("configmaps/a") == {"LD_PRELOAD": "/nowhere.so"}
+
+
 def test_each_file_of_an_object_has_its_own_style_and_placeholders(api, run_once, admin, address):
     admin.publish(address, b"db: {host: '${HOST:h}'}\n")
     options = {"usual": {}, "dotnet": {"variable_style": "dotnet"}, "kept": {"keep_placeholders": True}}

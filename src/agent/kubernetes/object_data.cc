@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "agent/code_loading_variables.h"
 #include "agent/content.h"
 #include "agent/environment_variables.h"
 #include "agent/kubernetes/errors.h"
@@ -35,6 +36,7 @@ Result<> add_variables(KubeObjectData& data, const KubeObjectSettings& object, c
   for (const auto* warnings : {&merged.warnings, &variables.warnings})
     for (const std::string& warning : *warnings)
       options.on_warning(warning);
+  TRYV(check_variables_load_no_code(variables, object.key_options.allowed_variables));
   for (const auto& [name, value] : variables.values)
     TRYV(add_value(data, name, value));
   return {};

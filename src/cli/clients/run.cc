@@ -115,7 +115,7 @@ void add_run_command(CLI::App& root, Session& session) {
   command->add_flag("--override", options->program.override_existing_env,
                     "Replace variables that are already set; default: keep them");
   command
-      ->add_option("--allow-variable", options->program.allowed_variables,
+      ->add_option("--allow-variable", options->program.key_options.allowed_variables,
                    "Let configs set this variable although it can load code, such as NODE_OPTIONS; may be repeated")
       ->allow_extra_args(false)
       ->type_name("NAME");
