@@ -101,6 +101,38 @@ def test_where_programs_merge_a_publish_must_not_leave_anything_to_the_names(sho
     assert shop.values()["host"] == "mysql" and len(shop.values()) == 1 + (name != "redis.yaml")
 
 
+def test_a_new_key_is_checked_among_many_configs(shop):
+    edits = [{"address": f"{shop.scope}/c{number}x.yaml", "content": f"k{number}: 1\n"} for number in range(250)]
+    shop.admin.post("/v1/configs", {"configs": edits}, expect=200)
+    shop.values()
+    assert shop.publish("c1x.yaml", "k1: 1\nk2: other\n", expect=400)["error"]["reason"] == "merge_ambiguous"
+    shop.publish("c1x.yaml", "k1: 1\nnew: 1\n")
+
+
+def test_where_programs_merge_a_required_import_must_exist(shop, app):
+    def importing(location):
+        return f"a: 1\nspring.config.import: {location}\n"
+
+    [warning] = shop.publish("application.yaml", importing("first.yaml"))["warnings"]
+    assert warning["code"] == "edit-missing-import"
+    shop.values()
+    shop.publish("application.yaml", importing("first.yaml") + "b: 2\n")
+    for location in "db/pol.yaml", "[optional:x.yaml, db/pol.yaml]":
+        error = shop.publish("application.yaml", importing(location), expect=400)["error"]
+        assert (error["reason"], error["values"]["missing"]) == ("merge_import_missing", "db/pol.yaml")
+    for location in "optional:db/pol.yaml", "classpath:more.yaml", "${name}.yaml":
+        shop.publish("application.yaml", importing(location))
+    shop.publish("application-local.yaml", importing("laptop.yaml"))
+    contents = {
+        f"{shop.scope}/application.yaml": importing(f"db/pool.yaml,{app}.yaml"),
+        f"{shop.scope}/db/pool.yaml": "pool: 5\n",
+        f"prod/application/default/{app}.yaml": "shared: 1\n",
+    }
+    edits = [{"address": address, "content": content} for address, content in contents.items()]
+    shop.admin.post("/v1/configs", {"configs": edits}, expect=200)
+    assert shop.values()["pool"] == 5
+
+
 def test_an_emergency_is_not_refused_and_what_it_leaves_can_still_be_edited(shop):
     shop.publish("mysql.yaml", "host: mysql\n")
     shop.values()

@@ -32,6 +32,7 @@ constexpr std::size_t kStepsPerName = 8;               // to copy or evaluate on
 constexpr std::string_view kIncludeKey = "spring.profiles.include";
 constexpr std::string_view kGroupKey = "spring.profiles.group";
 constexpr std::string_view kImportKey = "spring.config.import";
+constexpr std::string_view kOptional = "optional:";
 
 // A config that is searched for: in all formats if `extension` is empty.
 struct SourceLocation {
@@ -71,7 +72,6 @@ std::string_view profile_group_name(std::string_view key) {
 
 // The config that one location of spring.config.import names, below the directory of an application.
 Result<std::optional<SourceLocation>> resolve_import_location(std::string_view location, const SourceNode& from) {
-  constexpr std::string_view kOptional = "optional:";
   const bool is_optional = location.starts_with(kOptional);
   if (is_optional) location.remove_prefix(kOptional.size());
   if (location.empty() || location.starts_with('/') || location.contains(':')) return std::nullopt;
@@ -560,6 +560,20 @@ class SourceSelector {
 };
 
 }  // namespace
+
+std::vector<std::string> list_required_imports(const FlatKeyValue& entry, std::string_view config_name) {
+  std::vector<std::string> names;
+  if (merged_unit(entry.key) != kImportKey || entry.value.contains("${")) return names;
+  const SourceNode from{.directory = std::string(config_name.substr(0, config_name.rfind('/') + 1))};
+  for (const std::string_view group : split(entry.value, ',')) {
+    for (const std::string_view location : split(group, ';')) {
+      if (trim(location).starts_with(kOptional)) continue;
+      const auto named = resolve_import_location(trim(location), from).value_or(std::nullopt);
+      if (named && !named->extension.empty()) names.push_back(named->stem + named->extension);
+    }
+  }
+  return names;
+}
 
 std::string_view enclosing_list_key(std::string_view key) {
   const std::size_t at = find_list_index_offset(key);

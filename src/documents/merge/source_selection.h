@@ -91,6 +91,10 @@ using ContinuePredicate = std::function<bool(std::size_t steps)>;
 std::optional<Result<PropertySourceSelection>> select_property_sources_interruptible(
     const ContinuePredicate& should_continue, const PropertySourceQuery& query, const DocumentLookup& lookup);
 
+// If `entry` of the config `config_name` is spring.config.import, returns the names of the configs that it imports
+// without `optional:`. Leaves out directories, and locations with a placeholder.
+std::vector<std::string> list_required_imports(const FlatKeyValue& entry, std::string_view config_name);
+
 // "hosts" for "hosts[1].name"; "" when the key is not in a list.
 std::string_view enclosing_list_key(std::string_view key);
 // The same, because a list is merged as a whole. Any other key is returned as it is.

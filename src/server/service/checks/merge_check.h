@@ -5,6 +5,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "base/async/task.h"
 #include "base/error.h"
@@ -25,6 +26,7 @@ struct MergeObjection {
   bool may_leak = false;
   bool is_first = false;  // It has had no configs, and one disagrees with a name such as config.yaml.
   std::string address{};  // The config that the error is about.
+  std::string_view warning_code = "edit-ambiguous";  // For a publish that is not refused.
 };
 // Returns what is ambiguous after the publish and was not before. Needs the documents of all configs.
 std::optional<MergeObjection> find_merge_objection(std::span<const ComparedConfig> configs, const ConfigAddress& scope);

@@ -14,6 +14,7 @@
 #include "server/service/checks/content_policy.h"
 #include "server/service/checks/edit_effects.h"
 #include "server/service/checks/errors.h"
+#include "server/service/checks/import_check.h"
 #include "server/service/checks/merge_check.h"
 #include "server/service/reads/property_sources.h"
 #include "server/service/response_queue.h"
@@ -25,7 +26,8 @@ namespace {
 
 using ProposedContent = std::optional<WarningCollector::Content>;  // unset for a deletion
 
-// In an application with more configs, each is compared only with its own release, unless it is new and merged.
+// In an application with more configs, each is compared only with its own release, unless the publish adds a config or
+// a key, and programs merge them.
 constexpr std::size_t kMaxComparedConfigs = 200;
 // For all applications of a request, so that a large import does not time out.
 constexpr std::size_t kMaxComparedBytes = 16u << 20;
@@ -60,7 +62,8 @@ class EditComparison {
     if (sources_.back().is_changed) ++changed_count_;
   }
 
-  Task<Result<>> run() {
+  // `will_exist` also knows the edits of other applications in the same request.
+  Task<Result<>> run(const std::function<bool(const ConfigAddress&)>& will_exist) {
     if (changed_count_ == 0) co_return Result<>{};
     // Text concerns no other config, unless it replaces one of `default`.
     const auto concerns_others = [](const ComparedConfig& config) {
@@ -73,7 +76,12 @@ class EditComparison {
     }
     for (std::size_t i = 0; i < edit_count_; ++i)
       if (sources_[i].is_changed) CO_TRYV(co_await compare_edit(i));
+    if (!has_all && std::ranges::none_of(configs_, gains_keys) && std::ranges::any_of(configs_, adds_key))
+      has_all = co_await add_others_if_merged();
     CO_TRYV(co_await warn_of_left_out(has_all));
+    const std::string shared_application(ctx_.caller->shared_application);
+    if (has_all && ctx_.caller->has_permission(Permission::read, scope_.environment, shared_application))
+      objection = find_missing_import(configs_, shared_application, will_exist);
     const auto has_removed = [](const ComparedConfig& config) { return !config.removed_keys.empty(); };
     const auto has_changed = [](const ComparedConfig& config) { return !config.changed_keys.empty(); };
     const bool removes_keys = std::ranges::any_of(configs_, has_removed);
@@ -93,13 +101,13 @@ class EditComparison {
       return config.before.has_keys != config.after.has_keys || config.after.format == ConfigFormat::env ||
              (config.is_edited && config.address.name == MergeDeclaration::kConfigName);
     });
-    co_return co_await run_job(is_cheap, loaded_bytes_ <= 16 * kMaxInlineBytes ? WorkKind::validate : WorkKind::parse,
-                               [&] {
-                                 warn_of_moved_keys(configs_);
-                                 if (warn_of_hidden_keys(configs_, is_for_spring) || may_change_merge)
-                                   objection = find_merge_objection(configs_, scope_);
-                                 warn_of_lost_placeholders(configs_, scope_.application);
-                               });
+    co_return co_await run_job(
+        is_cheap, loaded_bytes_ <= 16 * kMaxInlineBytes ? WorkKind::validate : WorkKind::parse, [&] {
+          warn_of_moved_keys(configs_);
+          if (warn_of_hidden_keys(configs_, is_for_spring) || may_change_merge)
+            objection = find_merge_objection(configs_, scope_).or_else([&] { return objection; });
+          warn_of_lost_placeholders(configs_, scope_.application);
+        });
   }
 
   std::optional<MergeObjection> objection;  // run() sets it.
@@ -153,10 +161,14 @@ class EditComparison {
 
   static bool gains_keys(const ComparedConfig& config) { return config.after.has_keys && !config.before.has_keys; }
 
+  static bool adds_key(const ComparedConfig& config) {
+    return gains_keys(config) || std::ranges::any_of(config.changed_keys, &EditedKey::is_new);
+  }
+
   // Like add_others(), for a large application. Sets `objection` if a cluster would get too many configs.
   Task<bool> add_others_if_merged() {
     constexpr std::size_t kMaxCountedConfigs = 2 * kMaxMergedConfigs;
-    const ConfigAddress& created = std::ranges::find_if(configs_, gains_keys)->address;
+    const ConfigAddress created = std::ranges::find_if(configs_, adds_key)->address;
     const std::string scope = created.environment + '/' + created.application + '/' + created.cluster;
     auto count =
         std::ranges::count_if(services_.view.list_by_prefix(scope + '/', "", kMaxCountedConfigs),
@@ -249,8 +261,8 @@ class EditComparison {
     const std::size_t replaced = find_replaced(index);
     ComparedConfig& config = configs_[index];
     const ProposedContent& content = *sources_[index].edit;
-    const bool is_alone = configs_.size() == 1;
     const std::string_view text = content ? std::string_view(content->text) : "";
+    const bool is_alone = configs_.size() == 1 && !text.contains("import");
     if (!configs_[replaced].before.has_keys && (is_alone || !config.after.has_keys)) co_return Result<>{};
     if ((content && content->is_secret) || !try_charge(text.size())) co_return Result<>{};
     if (may_use_excerpts_ && config.after.has_keys && is_known(sources_[index]) &&
@@ -298,6 +310,11 @@ Task<void> WarningCollector::compare_with_published(ServiceContext& services, co
   refusals_.clear();
   if (ctx.is_urgent) co_return;  // A rollback must not wait for advice.
   std::size_t remaining_bytes = kMaxComparedBytes;
+  const std::function will_exist = [&](const ConfigAddress& address) -> bool {
+    if (const auto edit = edits_.find(address); edit != edits_.end()) return edit->second.has_value();
+    const view::PackedRelease* const published = services.view.find_packed(address.to_string());
+    return published != nullptr && !published->is_deleted();
+  };
   for (auto begin = edits_.begin(), end = begin; begin != edits_.end(); begin = end) {
     const ConfigAddress& scope = begin->first;
     end = std::find_if(begin, edits_.end(), [&](const auto& edit) {
@@ -307,11 +324,11 @@ Task<void> WarningCollector::compare_with_published(ServiceContext& services, co
       EditComparison comparison(services, ctx, scope, remaining_bytes, may_use_excerpts);
       for (auto edit = begin; edit != end; ++edit)
         comparison.add_edit(edit->first, edit->second);
-      if (!co_await comparison.run()) co_return;
+      if (!co_await comparison.run(will_exist)) co_return;
       if (comparison.needs_whole_contents()) continue;
       comparison.move_warnings_to(effects_);
       if (!comparison.objection) break;
-      const auto& [error, may_leak, is_first, address] = *comparison.objection;
+      const auto& [error, may_leak, is_first, address, warning_code] = *comparison.objection;
       const ApplicationReaders readers = co_await find_application_readers(services, ctx, scope);
       if (readers == ApplicationReaders::single_configs) break;
       if (readers == ApplicationReaders::merging) refusals_.emplace(Source::export_files, error);
@@ -321,7 +338,7 @@ Task<void> WarningCollector::compare_with_published(ServiceContext& services, co
           std::any_of(begin, end, [&](const auto& edit) { return edit.first.to_string() == address; });
       const LocalizedMessage message{.reason = error.reason, .values = error.values};
       effects_[is_edited ? address : scope.to_string()].push_back(
-          {.code = "edit-ambiguous", .message = error.message, .localized_message = message});
+          {.code = warning_code, .message = error.message, .localized_message = message});
       break;
     }
   }
