@@ -1,5 +1,8 @@
 #include "store/state/sqlite/checksum.h"
 
+#include <algorithm>
+#include <array>
+#include <span>
 #include <vector>
 
 #include <fmt/format.h>
@@ -8,6 +11,7 @@
 #include "base/check.h"
 #include "base/crypto/crypto.h"
 #include "store/proto/command.pb.h"
+#include "store/state/command_version.h"
 #include "store/state/outcome_error.h"
 #include "store/state/tables/compressed_contents.h"
 
@@ -15,6 +19,14 @@ namespace cc::state {
 namespace {
 
 constexpr std::size_t kDigestChunkBytes = 1 << 20;
+
+// What sql/state/0009_release_2_1.sql adds. No command writes these until all nodes are upgraded.
+constexpr auto kAddedIn21 = std::to_array<std::string_view>(
+    {"concealment", "pipeline_commit", "application.undeclared", "environment.allow_quick_rollback",
+     "environment.declared_applications_only", "promotion.sha256", "role_grant.given_by", "team_rule.quick_rollback"});
+
+// Tables, and columns as TABLE.COLUMN, that other nodes of the cluster may lack.
+using Omissions = std::span<const std::string_view>;
 
 // Hashes any amount of data in bounded memory, by replacing each full chunk with its hash.
 class Digest {
@@ -31,13 +43,14 @@ class Digest {
 };
 
 // A query for the replicated columns of a table, in the order of its primary key.
-std::string build_replicated_rows_sql(Database& database, const std::string& table) {
+std::string build_replicated_rows_sql(Database& database, const std::string& table, Omissions omitted) {
   std::vector<std::string> columns, key;
   for (RowCursor rows = database.query("SELECT name, pk FROM pragma_table_info(?) ORDER BY pk, cid", table);
        rows.next();) {
     const std::string name = rows.get_string(0);
     if (name == "message" || (table == "answered" && name == "outcome")) continue;
     if (table == "release" && name == "content") continue;
+    if (std::ranges::count(omitted, table + '.' + name) != 0) continue;
     columns.push_back(fmt::format("[{}]", name));
     if (rows.get_bool(1)) key.push_back(columns.back());
   }
@@ -45,8 +58,9 @@ std::string build_replicated_rows_sql(Database& database, const std::string& tab
                      fmt::join(key.empty() ? columns : key, ","));
 }
 
-void add_table(Digest& digest, Database& database, const std::string& table) {
-  const std::string sql = build_replicated_rows_sql(database, table);
+void add_table(Digest& digest, Database& database, const std::string& table, Omissions omitted) {
+  if (std::ranges::count(omitted, table) != 0) return;
+  const std::string sql = build_replicated_rows_sql(database, table, omitted);
   digest.add(sql);
   SQLite::Statement statement = database.prepare(sql);
   for (RowCursor rows(statement); rows.next();) {
@@ -81,13 +95,15 @@ void add_contents(Digest& digest, Database& database) {
 
 std::string compute_state_checksum(Database& database) {
   CHECK(database.in_transaction());  // otherwise the tables may be of different moments
+  const bool is_upgraded = database.query_uint("SELECT version FROM position") >= kCommandVersion21;
+  const Omissions omitted = is_upgraded ? Omissions() : kAddedIn21;
   Digest digest;
   // SQLite's own tables have statistics, which each node collects by itself.
   for (RowCursor tables =
            database.query("SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT GLOB 'sqlite_*' AND "
                           "name <> 'compressed_content' ORDER BY name");
        tables.next();) {
-    add_table(digest, database, tables.get_string(0));
+    add_table(digest, database, tables.get_string(0), omitted);
   }
   add_outcomes(digest, database);
   add_contents(digest, database);

@@ -7,6 +7,8 @@
 #include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
+#include "store/state/command_version.h"
+#include "store/state/sqlite/migrations.h"
 #include "store/state/state_fixture.h"
 
 namespace cc::state {
@@ -30,6 +32,7 @@ class ComparedState : public StateTest {
 TEST_F(ComparedState, HasAChecksumOfEveryTable) {
   Database database(file, Database::OpenMode::write);
   database.execute_script("PRAGMA ignore_check_constraints = ON; BEGIN; CREATE TABLE added_later (x INTEGER)");
+  database.execute("UPDATE position SET version = ?", kLatestCommandVersion);
   std::vector<std::string> tables;
   for (RowCursor rows = database.query("SELECT name FROM sqlite_master WHERE type = 'table'"); rows.next();)
     tables.push_back(rows.get_string(0));
@@ -45,6 +48,19 @@ TEST_F(ComparedState, HasAChecksumOfEveryTable) {
     EXPECT_NE(after, before) << table;
     before = after;
   }
+}
+
+TEST_F(ComparedState, HasTheChecksumOfTheEarlierSchemaDuringAnUpgrade) {
+  Database database(directory.path() / "earlier.db", Database::OpenMode::write);
+  const auto checksum_with = [&](std::span<const SchemaMigration> steps) {
+    EXPECT_TRUE(migrate_schema(database, directory.path() / "earlier.db", kLatestCommandVersion, steps));
+    database.execute_script("BEGIN");
+    std::string checksum = compute_state_checksum(database);
+    database.execute_script("COMMIT");
+    return checksum;
+  };
+  const std::string earlier = checksum_with(schema_migrations().first(schema_migrations().size() - 1));
+  EXPECT_EQ(checksum_with(schema_migrations()), earlier);
 }
 
 TEST_F(ComparedState, KeepsAnotherRunningHashAfterOneOtherResult) {
