@@ -98,19 +98,19 @@ def consul_go(client):
     return [go_program("consul_clients", "follower"), ADDRESS]
 
 
-def agent(client):
+def agent(client, program=BINARY):
     """It captures the output of its command, so the command writes to that of the agent."""
     show = f"cat {client.directory}/file >/proc/$PPID/fd/1"
-    return [BINARY, "agent", "--file", f"{ADDRESS}={client.directory}/file", "--command", show]
+    return [program, "agent", "--file", f"{ADDRESS}={client.directory}/file", "--command", show]
 
 
 def watch(client):
     return [BINARY, "watch", ADDRESS, "--initial", "--exec", "cat"]
 
 
-def python_library(client):
-    program = TESTS.parent / "examples/python"
-    return ["env", f"PYTHONPATH={TESTS.parent}/clients/python/src", sys.executable, "-B", *program.glob("*.py")]
+def python_library(client, root=TESTS.parent):
+    program = root / "examples/python"
+    return ["env", f"PYTHONPATH={root}/clients/python/src", sys.executable, "-B", *program.glob("*.py")]
 
 
 def event_stream(client):

@@ -6,11 +6,13 @@ import contextlib
 
 import pytest
 
+from harness import baking, changes
 from harness.accounts import make_key
 from harness.client import Client, config_path
+from harness.node import wait_until
 from harness.real_clients import ADDRESS
 from harness.upgrade.next_release import TEST_VERSION, assert_gate_is_closed, command_versions, wait_until_gate_opens
-from harness.upgrade.processes import OBSERVER, ManualCluster
+from harness.upgrade.processes import OBSERVER, VOTERS, ManualCluster
 from harness.upgrade.shop import Shop
 
 
@@ -82,3 +84,39 @@ def test_all_nodes_are_upgraded_one_by_one_and_go_back_by_the_backup(cluster, sh
         cluster.upgrade(1)
     found = cluster.cluster.client(1).items("/v1/configs", q="value=second-attempt", **{"in": "content"})
     assert [item["address"] for item in found] == [ADDRESS]
+
+
+def test_changes_that_are_open_waiting_rolling_out_or_baking_go_on(cluster):
+    def publish(content):
+        return qa.admin.publish(other, content, expect=202)["changes"][0]["number"]
+
+    def read_all():
+        members = "state", "blocked_by", "baking_until", "publisher"
+        return [[changes.read(qa.admin, number).get(member) for member in members] for number in numbers]
+
+    with contextlib.closing(baking.Shop(cluster.balancer, cluster.cluster.client(1), "qa")) as qa:
+        other = f"{qa.scope}/default/mail.yaml"
+        baked = qa.publish()
+        qa.set_policy(steps={"instances": 1, "percents": [100], "interval": "1h"})
+        rolling, waiting = publish("sender: a\n"), publish("sender: b\n")
+        opened = changes.open_change(qa.admin, f"{qa.scope}/default/cache.yaml", "ttl: 1\n")["number"]
+        numbers = opened, waiting, rolling, baked
+        before = read_all()
+        assert [each[0] for each in before] == ["open", "open", "rolling_out", "published"] and before[1][1] == rolling
+
+        for number in *VOTERS, OBSERVER:
+            cluster.upgrade(number)
+            qa.wait_for_polls(2)
+        qa.admin = cluster.cluster.client(1)
+        wait_until_gate_opens(qa.admin)
+        assert read_all() == before
+
+        changes.stop(qa.admin, rolling)
+        qa.wait_for(waiting, lambda change: change["state"] == "rolling_out", "the waiting change starts")
+        changes.stop(qa.admin, waiting)
+        qa.fails = lambda values: values["pool"] == 2
+        qa.wait_for(baked, lambda change: change["state"] == "rolled_back", "the baking change is rolled back")
+        changes.publish(qa.admin, opened, headers={"X-Config-Emergency": "a test"})
+        wait_until(lambda: all(program.values.get("ttl") == 1 for program in qa.programs), "all have the open change")
+        qa.wait_until_all_have(1)
+    cluster.check_same_data()

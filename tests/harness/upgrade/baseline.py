@@ -16,6 +16,13 @@ _BUILT = ROOT / "build/releases" / COMMIT / "config-center"
 PROGRAM = os.path.abspath(os.environ.get("CONFIG_CENTER_OTHER_BINARY") or _BUILT)
 
 
+def extract(directory, *paths):
+    """Writes these paths of the baseline's commit below the directory, and returns that."""
+    archive = subprocess.check_output(["git", "archive", COMMIT, *paths], cwd=ROOT)
+    subprocess.run(["tar", "-xC", directory], input=archive, check=True)
+    return directory
+
+
 def build():
     if subprocess.run(["git", "cat-file", "-e", COMMIT], cwd=ROOT, stderr=subprocess.DEVNULL).returncode:
         sys.exit(f"The baseline {COMMIT} is not in {ROOT}. In a shallow clone, run `git fetch --unshallow`.")

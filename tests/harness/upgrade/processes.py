@@ -128,4 +128,5 @@ class ManualCluster:
         return Command(node.directory, program=node.program, **node.variables, **settings)
 
     def _remote_cli(self, node):
-        return Command(self._directory / "home", node, CONFIG_CENTER_TOKEN=self.cluster.token)
+        """The command line of the baseline, which must work with all nodes."""
+        return Command(self._directory / "home", node, baseline.PROGRAM, CONFIG_CENTER_TOKEN=self.cluster.token)

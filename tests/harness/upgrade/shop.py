@@ -13,16 +13,28 @@ from harness.cluster.workload import HEALTHY_TIMEOUT, Workload
 from harness.node import wait_until
 from harness.real_clients import ADDRESS, RealClient, content
 from harness.released_data import GRAY, fetch_body, load_recorded
+from harness.upgrade import baseline
 
 RECORDED = load_recorded()
+
+
+# The nodes are upgraded first, so programs still have the agent and the libraries of the baseline.
+def baseline_agent(client):
+    return real_clients.agent(client, baseline.PROGRAM)
+
+
+def baseline_python_library(client):
+    return real_clients.python_library(client, baseline.extract(client.directory, "clients/python", "examples/python"))
+
+
 CLIENTS = [
     real_clients.apollo_java,
     real_clients.nacos_http,
     real_clients.nacos_grpc,
     real_clients.spring_config,
     real_clients.consul_go,
-    real_clients.agent,
-    real_clients.python_library,
+    baseline_agent,
+    baseline_python_library,
     real_clients.event_stream,
 ]
 STEPS = {"instances": 1, "percents": [50, 100], "interval": "5s"}
