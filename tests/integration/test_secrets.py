@@ -487,7 +487,8 @@ def test_blame_prints_a_secret_only_on_a_terminal_or_on_request(admin, cli, addr
     admin.publish(address, b"password: first\n")
     admin.publish(address, b"password: second\n", secret="true")
     for words in ("explain", address), ("explain", address, "--release", "1"):
-        assert cli(*words).stdout == f"{address}: secret, content not shown\n"
+        logged = cli(*words).stdout
+        assert "admin" in logged and "***" in logged and "password" not in logged
         assert "password:" in cli(*words, "--reveal").stdout
         assert "password:" in run_on_terminal(cli, *words, prompt="never shown", reply="")[1]
 

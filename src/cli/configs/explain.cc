@@ -178,7 +178,7 @@ Result<int> explain_value(Session& session, const ExplainOptions& options) {
 
 // --- each line of a config (blame) ---
 
-std::string format_blame(const contract::BlameResponse& blame, std::string_view content) {
+std::string format_blame(const contract::BlameResponse& blame, std::string_view content, bool hides_text) {
   const std::vector<std::string_view> lines = split(content, '\n');
   TextTable table(translate_table_headers({"RELEASE", "TIME", "AUTHOR", "CHANGE", "LINE", "TEXT"}));
   for (const contract::BlameHunk& range : blame.hunks) {
@@ -187,7 +187,7 @@ std::string format_blame(const contract::BlameResponse& blame, std::string_view 
     const std::string author = format_actor(change.draft_author.empty() ? change.author : change.draft_author);
     for (std::size_t line = range.first_line; line < range.first_line + range.line_count && line <= lines.size();
          ++line) {
-      std::string_view text = lines.at(line - 1);
+      std::string_view text = hides_text ? kSecretMask : lines.at(line - 1);
       if (text.ends_with('\r')) text.remove_suffix(1);
       table.add_row(make_row((is_known ? "" : "<=") + to_cell(change.release_number),
                              is_known ? change.time : Timestamp{}, is_known ? author : "?",
@@ -211,9 +211,8 @@ Result<> run_blame(Session& session, const ExplainOptions& options) {
                    options.read_consistency));
   if (session.output_format != OutputFormat::table) return session.print(result.json);
   TRY(const http::ClientResponse release, fetch_release(session, address, result.release_number));
-  if (!options.request.reveal && !release.header("X-Config-Secret").empty() && !is_stdout_tty())
-    return session.print(result.json, secret_diff_placeholder(address.to_string()));
-  return session.print(result.json, [&] { return format_blame(result, release.body); });
+  const bool hides_text = !options.request.reveal && !release.header("X-Config-Secret").empty() && !is_stdout_tty();
+  return session.print(result.json, [&] { return format_blame(result, release.body, hides_text); });
 }
 
 Result<int> run_explain(Session& session, const ExplainOptions& options) {
