@@ -154,7 +154,7 @@ def test_password_is_never_changed_by_spring(fleet):
     else:
         eventually(states, ["refused"] * 2)
         fleet.wait_for_orders(order)
-    fleet.admin.publish(MAIN, before)
+    fleet.admin.publish(MAIN, before, force="true")
     eventually(states, ["applied"] * 2)
     fleet.wait_for_orders(order)
 
