@@ -7,6 +7,7 @@ import shutil
 import pytest
 
 from harness import public_clients
+from harness.conda_packages import package_bin_directory
 from harness.frameworks.center import Center
 from harness.frameworks.programs import Jvm, Program
 
@@ -74,4 +75,5 @@ def npm(tmp_path_factory):
 @pytest.fixture(scope="session")
 def python(tmp_path_factory):
     """An interpreter with the packages that the programs in python/ need."""
-    return public_clients.python(tmp_path_factory.mktemp("python"), "-r", HERE / "python/requirements.txt")
+    base = package_bin_directory("python") / "python3"
+    return public_clients.python(tmp_path_factory.mktemp("python"), "-r", HERE / "python/requirements.txt", base=base)

@@ -49,10 +49,10 @@ def go(source, program, package="."):
         )
 
 
-def python(directory, *packages):
+def python(directory, *packages, base=sys.executable):
     """Installs the packages in `directory`, and returns the interpreter that has them. Only what is imported is compiled."""
     program = str(directory / "venv/bin/python")
-    run(sys.executable, "-m", "venv", "--without-pip", directory / "venv")
+    run(base, "-m", "venv", "--without-pip", directory / "venv")
     run(
         sys.executable,
         "-m",
