@@ -117,11 +117,12 @@ def test_page(center, start, flagd, python, npm, tmp_path):
     published = center.read("prod/shop/default/flags.json")
     run("--change-request")
     assert center.read("prod/shop/default/flags.json") == published
-    run("change approve", user=log_in(center.node, *center.user("publisher")), in_terminal=True)
+    publisher = log_in(center.node, *center.user("publisher"))
+    run("change approve", user=publisher, in_terminal=True)
     change_to(others + canaries, FOR_ALL)
 
     run("--allow-quick-rollback")
-    run("The new checkout fails", user=log_in(center.node, *center.user("publisher")))
+    run("The new checkout fails", user=publisher)
     change_to(others + canaries, FOR_GOLD)
 
     assert f"    {run('config-center lint', expect=1)}" in PAGE
