@@ -40,7 +40,13 @@ def apollo_java(client):
     return ["env", f"APOLLO_CONFIG_SERVICE={client.url}/apollo/prod", *real_clients.apollo_java(client)]
 
 
-CLIENTS = [apollo_java if kind is real_clients.apollo_java else kind for kind in shop.CLIENTS]
+# These upgrades do not start from the baseline, so it is not built.
+_REPLACEMENTS = {
+    real_clients.apollo_java: apollo_java,
+    shop.baseline_agent: real_clients.agent,
+    shop.baseline_python_library: real_clients.python_library,
+}
+CLIENTS = [_REPLACEMENTS.get(kind, kind) for kind in shop.CLIENTS]
 
 
 class Relay(LoadBalancer):
