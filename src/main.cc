@@ -12,9 +12,11 @@
 
 // Options of jemalloc. By default a thread returns unused memory only after ten seconds, and only while it allocates:
 // an idle node would keep all that its last import has needed. Memory that is soon used again is not returned.
-// It would also use four arenas for each processor of the machine, whatever the limits of a container are.
+// It would also use four arenas for each processor of the machine, whatever the limits of a container are, and let
+// each of the node's many threads keep up to 200 blocks of each size.
 extern "C" {
-const char* malloc_conf = "background_thread:true,max_background_threads:1,dirty_decay_ms:300,narenas:8";
+const char* malloc_conf =
+    "background_thread:true,max_background_threads:1,dirty_decay_ms:300,narenas:4,tcache_nslots_small_max:32";
 }
 
 namespace {
