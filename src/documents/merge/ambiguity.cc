@@ -26,6 +26,10 @@ bool compete(const CompetingValue& a, const CompetingValue& b) {
 
 }  // namespace
 
+bool is_merge_directive(std::string_view key) {
+  return key.starts_with("spring.config.") || key.starts_with("spring.profiles");
+}
+
 std::set<MergeAmbiguity> find_merge_ambiguities(std::span<const SelectedDocument> documents) {
   std::unordered_map<std::string, std::vector<CompetingValue>> by_key;
   std::map<std::string_view, MergeAmbiguity> unclear;
@@ -34,9 +38,7 @@ std::set<MergeAmbiguity> find_merge_ambiguities(std::span<const SelectedDocument
       unclear.try_emplace(source.address, MergeAmbiguity{MergeAmbiguity::Kind::unclear, source.address});
     for (const FlatKeyValue& entry : source.document->keys) {
       // An empty heading hides nothing, and neither directives nor a content without keys are values of a key.
-      if (entry.type == FlatValueType::null || entry.key == "document" || entry.key.starts_with("spring.config.") ||
-          entry.key.starts_with("spring.profiles"))
-        continue;
+      if (entry.type == FlatValueType::null || entry.key == "document" || is_merge_directive(entry.key)) continue;
       const std::string_view unit = merged_unit(entry.key);
       std::vector<CompetingValue>& values = by_key[normalize_key_spelling(unit, "-_.")];
       if (values.empty() || values.back().source != &source || values.back().unit != unit)

@@ -5,6 +5,7 @@
 #include <set>
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "documents/merge/source_selection.h"
 
@@ -20,6 +21,9 @@ struct MergeAmbiguity {
   std::string other{}, key{};  // For an unclear config, they are empty if it disagrees with none.
   auto operator<=>(const MergeAmbiguity&) const = default;
 };
+
+// Returns true for a key that chooses what is merged, such as an import, instead of giving a program a value.
+bool is_merge_directive(std::string_view key);
 
 // An unclear config has one entry. The first of `documents` wins.
 std::set<MergeAmbiguity> find_merge_ambiguities(std::span<const SelectedDocument> documents);

@@ -29,6 +29,7 @@ struct ComparedConfig {
   ConfigAddress address;
   State before{}, after{};  // equal unless the publish changes the config
   bool is_edited = false;   // the publish has this config, so that it can get warnings
+  bool is_outline = false;  // Its documents come from outline_secret(), so no message may quote them.
 
   // The results.
   std::vector<EditedKey> changed_keys{};

@@ -25,7 +25,9 @@ std::optional<MergeObjection> find_missing_import(std::span<const ComparedConfig
         if (can_import(name) ||
             !ComparedMerge(configs, &ComparedConfig::after, address, address.cluster).order().contains(address.name))
           continue;
-        return MergeObjection{.error = errors::MergeImportMissing{.name = address.name, .missing = name},
+        return MergeObjection{.error = config.is_outline
+                                           ? Error(errors::MergeSecretImportMissing{.name = address.name})
+                                           : Error(errors::MergeImportMissing{.name = address.name, .missing = name}),
                               .address = address.to_string(),
                               .warning_code = "edit-missing-import"};
       }

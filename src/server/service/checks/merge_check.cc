@@ -29,6 +29,17 @@ Error with_proposal(const LocalizedMessage& problem, const ComparedMerge& merge,
       .error();
 }
 
+LocalizedMessage describe_ambiguity(const MergeAmbiguity& found, std::span<const ComparedConfig> configs) {
+  const std::string_view name = split_config_address(found.address).name;
+  if (found.kind == MergeAmbiguity::Kind::unclear) return errors::MergeNameUnclear{.name = name};
+  const std::string_view other = split_config_address(found.other).name;
+  const bool has_secret = std::ranges::any_of(configs, [&](const ComparedConfig& config) {
+    return config.is_outline && (config.address.name == name || config.address.name == other);
+  });
+  if (has_secret) return errors::MergeSecretDisagrees{.name = name, .other = other};
+  return errors::MergeConfigsDisagree{.name = name, .key = found.key, .other = other};
+}
+
 std::optional<MergeObjection> compare_cluster_merges(std::span<const ComparedConfig> configs,
                                                      const ConfigAddress& scope, std::string_view cluster) {
   using Kind = MergeAmbiguity::Kind;
@@ -58,12 +69,8 @@ std::optional<MergeObjection> compare_cluster_merges(std::span<const ComparedCon
     if (known.contains(by_names(found)) || split_config_address(found.address).application != scope.application ||
         (objection && !may_leak && (objection->is_first || !is_first)))
       continue;
-    const LocalizedMessage problem =
-        found.kind == Kind::unclear
-            ? LocalizedMessage(errors::MergeNameUnclear{.name = name_of(found.address)})
-            : errors::MergeConfigsDisagree{
-                  .name = name_of(found.address), .key = found.key, .other = name_of(found.other)};
-    objection = {with_proposal(problem, after, scope, cluster), may_leak, is_first, found.address};
+    objection = {with_proposal(describe_ambiguity(found, configs), after, scope, cluster), may_leak, is_first,
+                 found.address};
     if (may_leak) break;
   }
   if (objection) return objection;

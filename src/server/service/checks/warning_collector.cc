@@ -1,9 +1,11 @@
 #include "server/service/checks/warning_collector.h"
 
 #include <algorithm>
+#include <deque>
 #include <functional>
 #include <iterator>
 #include <memory>
+#include <set>
 #include <span>
 #include <unordered_map>
 #include <utility>
@@ -20,14 +22,16 @@
 #include "server/service/response_queue.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_access.h"
+#include "server/service/secrets/secret_outline.h"
 
 namespace cc::service {
 namespace {
 
+using ExistencePredicate = std::function<bool(const ConfigAddress&)>;
 using ProposedContent = std::optional<WarningCollector::Content>;  // unset for a deletion
 
-// In an application with more configs, each is compared only with its own release, unless the publish adds a config or
-// a key, and programs merge them.
+// In a cluster with more configs, each is compared only with its own release, unless the publish adds a config or a
+// key, and programs merge them.
 constexpr std::size_t kMaxComparedConfigs = 200;
 // For all applications of a request, so that a large import does not time out.
 constexpr std::size_t kMaxComparedBytes = 16u << 20;
@@ -63,7 +67,7 @@ class EditComparison {
   }
 
   // `will_exist` also knows the edits of other applications in the same request.
-  Task<Result<>> run(const std::function<bool(const ConfigAddress&)>& will_exist) {
+  Task<Result<>> run(const ExistencePredicate& will_exist) {
     if (changed_count_ == 0) co_return Result<>{};
     // Text concerns no other config, unless it replaces one of `default`.
     const auto concerns_others = [](const ComparedConfig& config) {
@@ -79,9 +83,10 @@ class EditComparison {
     if (!has_all && std::ranges::none_of(configs_, gains_keys) && std::ranges::any_of(configs_, adds_key))
       has_all = co_await add_others_if_merged();
     CO_TRYV(co_await warn_of_left_out(has_all));
-    const std::string shared_application(ctx_.caller->shared_application);
-    if (has_all && ctx_.caller->has_permission(Permission::read, scope_.environment, shared_application))
-      objection = find_missing_import(configs_, shared_application, will_exist);
+    if (has_all) {
+      objection = check_imports(configs_, will_exist);
+      CO_TRYV(co_await compare_with_secrets(will_exist));
+    }
     const auto has_removed = [](const ComparedConfig& config) { return !config.removed_keys.empty(); };
     const auto has_changed = [](const ComparedConfig& config) { return !config.changed_keys.empty(); };
     const bool removes_keys = std::ranges::any_of(configs_, has_removed);
@@ -145,12 +150,33 @@ class EditComparison {
     sources_.push_back(std::move(source));
   }
 
+  // Returns the configs of all clusters, or else of `default` and the edited ones, or nullopt if one has too many.
+  std::optional<std::vector<view::PackedReleasePtr>> list_configs(const std::string& application,
+                                                                  std::size_t limit) const {
+    const std::string prefix = scope_.environment + '/' + application + '/';
+    auto listed = services_.view.list_by_prefix(prefix, "", limit);
+    if (listed.size() < limit) return listed;
+    std::set<std::string_view> clusters{"default"};
+    for (const ComparedConfig& config : std::span(configs_).first(edit_count_))
+      clusters.insert(config.address.cluster);
+    const std::string_view first = split_config_address(listed.front()->address()).cluster;
+    if (first == split_config_address(listed.back()->address()).cluster && clusters.contains(first))
+      return std::nullopt;
+    listed.clear();
+    for (const std::string_view cluster : clusters) {
+      auto more = services_.view.list_by_prefix(prefix + std::string(cluster) + '/', "", limit);
+      if (more.size() == limit) return std::nullopt;
+      std::ranges::move(more, std::back_inserter(listed));
+    }
+    return listed;
+  }
+
   // Adds the configs with keys that are not edited. Returns false if they are too many.
   bool add_others(const std::string& application, std::size_t limit) {
-    auto listed = services_.view.list_by_prefix(scope_.environment + '/' + application + '/', "", limit);
-    if (listed.size() == limit || edit_count_ >= limit) return false;
+    auto listed = edit_count_ < limit ? list_configs(application, limit) : std::nullopt;
+    if (!listed) return false;
     if (!ctx_.caller->has_permission(Permission::read, scope_.environment, application)) return true;
-    for (view::PackedReleasePtr& release : listed) {
+    for (view::PackedReleasePtr& release : *listed) {
       if (!can_flatten(release->format())) continue;
       ConfigAddress address = ConfigAddress::from_parts(split_config_address(release->address()));
       if (std::ranges::count(std::span(configs_).first(edit_count_), address, &ComparedConfig::address) == 0)
@@ -181,6 +207,57 @@ class EditComparison {
     if (std::cmp_less_equal(count, kMaxMergedConfigs)) co_return add_others(scope_.application, kMaxCountedConfigs);
     objection = {errors::MergeTooLarge{.scope = scope, .limit = kMaxMergedConfigs}};
     co_return false;
+  }
+
+  std::optional<MergeObjection> check_imports(std::span<const ComparedConfig> configs,
+                                              const ExistencePredicate& will_exist) const {
+    const std::string shared(ctx_.caller->shared_application);
+    if (!ctx_.caller->has_permission(Permission::read, scope_.environment, shared)) return std::nullopt;
+    return find_missing_import(configs, shared, will_exist);
+  }
+
+  // Sets `objection` if there is one that only the keys of secret configs show. They get no other warnings.
+  Task<Result<>> compare_with_secrets(const ExistencePredicate& will_exist) {
+    // An objection would tell other callers which keys a published secret has.
+    const bool may_reveal = ctx_.caller->has_permission(Permission::reveal, scope_.environment, scope_.application);
+    std::vector<std::pair<std::size_t, ReleasePtr>> secrets;
+    for (std::size_t i = 0; i < configs_.size(); ++i) {
+      const Source& source = sources_[i];
+      const bool is_secret_edit = source.edit != nullptr && *source.edit && (*source.edit)->is_secret;
+      if (source.published && !is_known(source) ? may_reveal : is_secret_edit)
+        secrets.emplace_back(i, source.published ? source.published->unpack() : nullptr);
+    }
+    // Secret values differ from all others anyway, so another value of a plain key changes nothing.
+    if (secrets.empty() || (secrets.front().first >= edit_count_ && std::ranges::none_of(configs_, adds_key)))
+      co_return Result<>{};
+    for (std::size_t i = 0; i < configs_.size(); ++i)
+      if (!sources_[i].is_changed) CO_TRYV(co_await load_published(i));
+    std::vector<ComparedConfig> configs = configs_;
+    std::deque<FlatDocuments> outlines;
+    const auto keep = [&](Result<FlatDocuments> outline) {
+      return outline ? &outlines.emplace_back(*std::move(outline)) : nullptr;
+    };
+    CO_TRYV(co_await run_job(false, WorkKind::validate, [&] {
+      for (const auto& [index, release] : secrets) {
+        ComparedConfig& config = configs[index];
+        config.is_outline = true;
+        if (config.before.has_keys && try_charge(release->size_bytes))
+          config.before.documents = keep(outline_secret(*release));
+        if (!config.is_edited) {
+          config.after = config.before;
+        } else if (config.after.has_keys) {
+          // Without the former keys, what was ambiguous before would seem new.
+          const bool is_comparable = !config.before.has_keys || config.before.documents != nullptr;
+          const WarningCollector::Content& content = **sources_[index].edit;
+          config.after.documents =
+              is_comparable ? keep(outline_secret(config.address.to_string(), content.format, content.text)) : nullptr;
+          compare_keys(config.before, config);
+        }
+      }
+      objection = find_merge_objection(configs, scope_).or_else([&] { return objection; });
+    }));
+    if (!objection) objection = check_imports(configs, will_exist);
+    co_return Result<>{};
   }
 
   Task<Result<>> warn_of_left_out(bool has_all) {
@@ -262,6 +339,7 @@ class EditComparison {
     ComparedConfig& config = configs_[index];
     const ProposedContent& content = *sources_[index].edit;
     const std::string_view text = content ? std::string_view(content->text) : "";
+    // A config that is alone has nothing to be compared with, but its imports are checked.
     const bool is_alone = configs_.size() == 1 && !text.contains("import");
     if (!configs_[replaced].before.has_keys && (is_alone || !config.after.has_keys)) co_return Result<>{};
     if ((content && content->is_secret) || !try_charge(text.size())) co_return Result<>{};
@@ -310,7 +388,7 @@ Task<void> WarningCollector::compare_with_published(ServiceContext& services, co
   refusals_.clear();
   if (ctx.is_urgent) co_return;  // A rollback must not wait for advice.
   std::size_t remaining_bytes = kMaxComparedBytes;
-  const std::function will_exist = [&](const ConfigAddress& address) -> bool {
+  const ExistencePredicate will_exist = [&](const ConfigAddress& address) -> bool {
     if (const auto edit = edits_.find(address); edit != edits_.end()) return edit->second.has_value();
     const view::PackedRelease* const published = services.view.find_packed(address.to_string());
     return published != nullptr && !published->is_deleted();

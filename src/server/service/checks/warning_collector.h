@@ -30,8 +30,8 @@ class WarningCollector {
   void add_deletion(const ConfigAddress& address) { edits_[address].reset(); }
 
   // Compares the edits with the published configs, so call it before they are proposed. It looks only into configs that
-  // are not secret and that the caller may read. Warnings must not fail a publish: if the workers are busy or the
-  // configs are very large, some are missing.
+  // the caller may see, and into secret ones only for check_merges(). Warnings must not fail a publish: if the workers
+  // are busy or the configs are very large, some are missing.
   Task<void> compare_with_published(ServiceContext& services, const RequestContext& ctx);
 
   // Where the edits come from. An export has been in use, and a directory is all that an application has.
