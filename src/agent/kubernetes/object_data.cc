@@ -22,6 +22,24 @@ Result<> add_value(KubeObjectData& data, const std::string& key, std::string val
   return {};
 }
 
+bool looks_like_variable(std::string_view name) {
+  return name.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") == std::string_view::npos &&
+         name.find_first_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ") != std::string_view::npos;
+}
+
+// Only a pod knows whether the default of ${HOST:localhost} applies. ${HOST} stays as it is, which misleads nobody.
+Result<FlatKeyValues> resolve_placeholders_without_variables(const FlatKeyValues& keys) {
+  const KeyLookup find_key = make_key_lookup(keys);
+  std::string variable;
+  auto resolved = resolve_placeholders(keys, [&](std::string_view text) {
+    const std::string_view name = text.substr(0, text.find(':'));
+    if (name != text && looks_like_variable(name) && find_key(name) == nullptr) variable = name;
+    return find_key(text);
+  });
+  if (!variable.empty()) return fail(errors::KubernetesVariableDefault{.name = variable});
+  return resolved;
+}
+
 Result<> add_variables(KubeObjectData& data, const KubeObjectSettings& object, const ConfigSet& configs,
                        const RenderOptions& options) {
   TRYV(check_configs_exist(object.variable_selectors, configs));
@@ -69,11 +87,11 @@ Result<KubeObjectData> render_object_data(const KubeObjectSettings& object_setti
       return fail(errors::KubernetesSecretInConfigMap{.key = config->address});
     selected.by_address.emplace(config->address, *config);
   }
-  const RenderOptions options{
-      .profiles = profiles,
-      .resolve_placeholders = [](const FlatKeyValues& keys) { return resolve_placeholders(keys); },
-      .on_warning =
-          [&](const std::string& warning) { log.warn(warning, {{"object", object_settings.resource.to_string()}}); }};
+  const RenderOptions options{.profiles = profiles,
+                              .resolve_placeholders = resolve_placeholders_without_variables,
+                              .on_warning = [&](const std::string& warning) {
+                                log.warn(warning, {{"object", object_settings.resource.to_string()}});
+                              }};
   KubeObjectData data;
   if (!object_settings.variable_selectors.empty()) TRYV(add_variables(data, object_settings, selected, options));
   for (const KubeObjectFileSettings& file : object_settings.files)

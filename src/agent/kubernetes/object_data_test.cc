@@ -43,6 +43,16 @@ TEST_F(ObjectDataTest, DoesNotInsertVariablesOfTheAgent) {
   EXPECT_THAT(data("config_map: a, variables: dev/shop/default/").value(), ElementsAre(Pair("A", "${PATH}")));
 }
 
+TEST_F(ObjectDataTest, DoesNotGuessWhetherAPodSetsAVariable) {
+  publish("a.properties", ConfigFormat::properties, "url=db://${HOST:localhost}/${db.name:shop}\n");
+  EXPECT_THAT(refusal("config_map: a, variables: dev/shop/default/"), HasSubstr("variable HOST"));
+  EXPECT_THAT(data("config_map: a, variables: dev/shop/default/, keep_placeholders: true").value(),
+              ElementsAre(Pair("URL", "db://${HOST:localhost}/${db.name:shop}")));
+  publish("b.properties", ConfigFormat::properties, "HOST=db\n");
+  EXPECT_THAT(data("config_map: a, variables: dev/shop/default/").value(),
+              ElementsAre(Pair("HOST", "db"), Pair("URL", "db://db/shop")));
+}
+
 TEST_F(ObjectDataTest, HasOneKeyForEachFile) {
   publish("a.txt", ConfigFormat::text, "one");
   publish("sites/b.conf", ConfigFormat::text, "two");

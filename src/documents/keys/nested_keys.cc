@@ -105,16 +105,6 @@ class PlaceholderResolver {
   std::size_t size_ = 0;
 };
 
-KeyLookup make_key_lookup(const FlatKeyValues& keys) {
-  boost::unordered_flat_map<std::string_view, const FlatKeyValue*> by_name(keys.size());
-  for (const FlatKeyValue& entry : keys)
-    by_name.emplace(entry.key, &entry);
-  return [by_name = std::move(by_name)](std::string_view key) {
-    const auto it = by_name.find(key);
-    return it == by_name.end() ? nullptr : it->second;
-  };
-}
-
 struct NestedNode {
   std::size_t entry = 0;  // the index of its key, or of the first key below it
   bool is_value = false, is_list = false;
@@ -266,6 +256,16 @@ void append_yaml(std::string& out, const NestedNode& node, const FlatKeyValues& 
 }
 
 }  // namespace
+
+KeyLookup make_key_lookup(const FlatKeyValues& keys) {
+  boost::unordered_flat_map<std::string_view, const FlatKeyValue*> by_name(keys.size());
+  for (const FlatKeyValue& entry : keys)
+    by_name.emplace(entry.key, &entry);
+  return [by_name = std::move(by_name)](std::string_view key) {
+    const auto it = by_name.find(key);
+    return it == by_name.end() ? nullptr : it->second;
+  };
+}
 
 Result<FlatKeyValues> resolve_placeholders(const FlatKeyValues& keys) {
   return resolve_placeholders(keys, make_key_lookup(keys));

@@ -18,6 +18,8 @@ namespace cc {
 Result<FlatKeyValues> resolve_placeholders(const FlatKeyValues& keys);
 // `lookup` returns the key for the name in a placeholder, or null.
 using KeyLookup = std::function<const FlatKeyValue*(std::string_view key)>;
+// `keys` must outlive the result.
+KeyLookup make_key_lookup(const FlatKeyValues& keys);
 Result<FlatKeyValues> resolve_placeholders(const FlatKeyValues& keys, const KeyLookup& lookup);
 // Like resolve_placeholders(), but for a single string. `max_bytes` limits the work.
 Result<std::string> resolve_text_placeholders(std::string_view text, const KeyLookup& lookup,
