@@ -71,15 +71,18 @@ def test_items_are_a_draft_until_they_are_released(admin, namespace, address):
     assert record["actor"].startswith("key:ck_")
 
 
-def test_first_item_creates_the_namespace_in_its_own_cluster(admin, namespace, app, address):
+def test_first_item_creates_its_namespace_but_no_cluster(admin, cli, namespace, app, address):
     admin.publish(address, "a=1\n")
     client = namespace(cluster="beijing")
+    refusal = client.send("POST", f"{client.all}/application/items", {"key": "b", "value": "2"}, expect=400)
+    cli(*refusal["message"].partition("config-center ")[2].split())
+    client = namespace("limits", cluster="beijing")
     client.fetch("GET", "", expect=404)
     assert client.fetch("GET", "/releases/latest") is None
     assert "create an item first" in client.release(expect=404)["message"]
     client.set("b", "2")
     client.release()
-    assert admin.read(f"dev/{app}/beijing/application.properties").text == "b=2\n"
+    assert admin.read(f"dev/{app}/beijing/limits.properties").text == "b=2\n"
     assert admin.read(address).text == "a=1\n"
 
 

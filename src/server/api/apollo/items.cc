@@ -44,6 +44,16 @@ const FlatKeyValue* find_item(const FlatKeyValues& items, std::string_view key) 
   return it == items.end() ? nullptr : &*it;
 }
 
+void merge_items_into(FlatKeyValues& items, ConfigFormat format, std::span<const FlatDocument> documents) {
+  // Apollo serves all items, even if one of them is Spring's condition for a profile.
+  if (format == ConfigFormat::properties && documents.size() == 1 &&
+      !should_merge_document(documents.front(), service::kDefaultSpringProfiles)) {
+    const FlatDocument unconditional{.keys = documents.front().keys};
+    return merge_documents_into(items, {&unconditional, 1}, service::kDefaultSpringProfiles, Spelling::spring);
+  }
+  merge_documents_into(items, documents, service::kDefaultSpringProfiles, Spelling::spring);
+}
+
 Result<FlatKeyValues> extract_items(const NamespaceContent& content) {
   if (!content.text) return FlatKeyValues{};
   if (content.is_text) return FlatKeyValues{{.key = std::string(kTextItem), .value = *content.text}};
@@ -51,7 +61,7 @@ Result<FlatKeyValues> extract_items(const NamespaceContent& content) {
     return fail(std::move(valid).error().with_context("the draft is not valid; correct or discard it"));
   TRY(const FlatDocuments documents, flatten_config(content.format, *content.text));
   FlatKeyValues items;
-  merge_documents_into(items, documents, service::kDefaultSpringProfiles, Spelling::spring);
+  merge_items_into(items, content.format, documents);
   return items;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -17,6 +18,8 @@ struct NamespaceContent {
   std::optional<std::string> text;  // absent: there is neither a config nor a draft
 };
 
+// Adds the keys that an Apollo client gets of a config. The value added last wins.
+void merge_items_into(FlatKeyValues& items, ConfigFormat format, std::span<const FlatDocument> documents);
 // Returns the items as an Apollo client sees them. Fails with invalid_argument if the text does not parse.
 Result<FlatKeyValues> extract_items(const NamespaceContent& content);
 

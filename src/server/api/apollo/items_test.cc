@@ -37,6 +37,13 @@ TEST(ApolloItems, RefuseAChangeAfterWhichClientsWouldGetSomethingElse) {
   EXPECT_FALSE(with_item(ConfigFormat::yaml, "a: &x 1\nb: *x\n", {ItemKind::update, "a", "3"}));
 }
 
+TEST(ApolloItems, DoNotDependOnAnItemThatNamesAProfile) {
+  const std::string key = "spring.config.activate.on-profile";
+  EXPECT_EQ(extract_items({.is_text = false, .format = ConfigFormat::properties, .text = key + "=prod\na=1\n"}),
+            (FlatKeyValues{{key, "prod"}, {"a", "1"}}));
+  EXPECT_EQ(with_item(ConfigFormat::properties, "a=1\n", {ItemKind::create, key, "prod"}), "a=1\n" + key + "=prod\n");
+}
+
 TEST(ApolloItems, OfATextAreOnlyItsContent) {
   const NamespaceContent text{.is_text = true, .format = ConfigFormat::yaml, .text = "a: 1\n"};
   EXPECT_EQ(extract_items(text), (FlatKeyValues{{"content", "a: 1\n"}}));

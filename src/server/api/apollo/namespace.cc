@@ -10,6 +10,7 @@
 
 #include "base/text/text.h"
 #include "server/api/apollo/case_variants.h"
+#include "server/api/apollo/items.h"
 #include "server/service/instances/instance_record.h"
 #include "server/service/reads/config_lookup.h"
 #include "server/service/reads/property_sources.h"
@@ -203,7 +204,7 @@ std::vector<ReleasePtr> releases_in_merge_order(const NamespaceReleases& namespa
 FlatKeyValues merge_items(std::span<const service::FlatConfigPtr> configs) {
   FlatKeyValues keys;
   for (const service::FlatConfigPtr& config : configs)
-    merge_documents_into(keys, config->documents, service::kDefaultSpringProfiles, Spelling::spring);
+    merge_items_into(keys, config->release->format, config->documents);
   return keys;
 }
 

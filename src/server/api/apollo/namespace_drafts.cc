@@ -304,6 +304,13 @@ Task<Result<NamespaceDraft>> read_namespace_draft(service::ServiceContext& servi
 
 Task<Result<>> save_item(service::ServiceContext& services, const service::RequestContext& ctx,
                          const NamespaceAddress& address, const ItemChange& change) {
+  // As in Apollo: no client would ever read the items of a mistyped cluster.
+  if (!address.cluster_exists && address.cluster != service::kDefaultCluster) {
+    co_return fail(Code::invalid_argument,
+                   fmt::format("there is no cluster {2} in {0}/{1}: correct its name, or create it with config-center "
+                               "app cluster add {0} {1} {2}",
+                               address.environment, address.application, address.cluster));
+  }
   // In each round, one of the concurrent requests succeeds.
   constexpr int kMaxAttempts = 100;
   for (int attempt = 0; attempt < kMaxAttempts; ++attempt) {

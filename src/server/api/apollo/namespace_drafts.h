@@ -72,7 +72,8 @@ struct NamespaceDraft {
 Task<Result<NamespaceDraft>> read_namespace_draft(service::ServiceContext& services, const service::RequestContext& ctx,
                                                   const NamespaceAddress& address);
 
-// Saves the change without releasing it. Concurrent changes of other items are kept.
+// Saves the change without releasing it. Concurrent changes of other items are kept. Fails with invalid_argument
+// for a cluster that does not exist, other than `default`.
 Task<Result<>> save_item(service::ServiceContext& services, const service::RequestContext& ctx,
                          const NamespaceAddress& address, const ItemChange& change);
 
