@@ -109,6 +109,55 @@ def test_a_new_key_is_checked_among_many_configs(shop):
     shop.publish("c1x.yaml", "k1: 1\nnew: 1\n")
 
 
+def test_a_changed_value_is_checked_among_many_clusters(shop):
+    clusters = [shop.scope.replace("default", f"c{number}") for number in range(250)]
+    edits = [{"address": f"{cluster}/own.yaml", "content": "own: 1\n"} for cluster in clusters]
+    shop.admin.post("/v1/configs", {"configs": edits}, expect=200)
+    shop.publish("mysql.yaml", "host: a\n")
+    shop.publish("redis.yaml", "host: a\n")
+    shop.values()
+    assert shop.publish("mysql.yaml", "host: b\n", expect=400)["error"]["reason"] == "merge_ambiguous"
+
+
+@pytest.mark.parametrize("secret_first", [False, True])
+def test_a_secret_must_not_lose_a_key_to_the_alphabet(shop, secret_first):
+    plain = {"name": "application.yaml", "content": "dbword: changeme\n"}
+    secret = {"name": "secrets.yaml", "content": "dbword: k9T2\n", "secret": "true"}
+    first, second = (secret, plain) if secret_first else (plain, secret)
+    shop.publish("other.yaml", "a: 1\n")
+    shop.values()
+    shop.publish(**first)
+    error = shop.publish(**second, expect=400)["error"]
+    assert error["reason"] == "merge_ambiguous"
+    assert "dbword" not in json.dumps(error) and "k9T2" not in json.dumps(error)
+    shop.publish(DECLARATION, "merge: [application.yaml, secrets.yaml]\n")
+    shop.publish(**second)
+    assert shop.admin.post(f"/v1/merged/{shop.scope}", {}, expect=200).json()["values"] == {"dbword": "k9T2"}
+
+
+def test_a_password_can_be_changed_in_a_merge_that_was_ambiguous_before(shop, make_user):
+    shop.publish("application.yaml", "word: changeme\n")
+    shop.values()
+    shop.publish("application.yaml", "word: changeme\nb: 1\n")
+    shop.publish("secrets.yaml", "word: one\n", secret="true", headers={"X-Config-Emergency": "as it was"})
+    shop.publish("secrets.yaml", "word: two\nmore: 1\n")
+    make_user("publisher").publish(f"{shop.scope}/secrets.yaml", "word: three\n", force="true")
+
+
+def test_a_refusal_tells_no_keys_of_a_secret_to_who_may_not_see_it(shop, make_user):
+    shop.publish("other.yaml", "a: 1\n")
+    shop.values()
+    shop.publish("secrets.yaml", "word: one\n", secret="true")
+    assert not make_user("publisher").publish(f"{shop.scope}/probe.yaml", "word: x\n").get("warnings")
+
+
+def test_the_import_of_a_secret_must_exist_and_is_not_quoted(shop):
+    shop.publish("other.yaml", "a: 1\n")
+    shop.values()
+    error = shop.publish("application.yaml", "spring.config.import: vault7.yaml\n", secret="true", expect=400)["error"]
+    assert error["reason"] == "merge_secret_import_missing" and "vault7" not in json.dumps(error)
+
+
 def test_where_programs_merge_a_required_import_must_exist(shop, app):
     def importing(location):
         return f"a: 1\nspring.config.import: {location}\n"
@@ -282,3 +331,14 @@ def test_run_takes_no_value_of_a_cluster_that_it_does_not_name(shop, admin, cli,
     admin.publish(f"prod/{app}/eu/db.yaml", "host: eu\n")
     result = cli("run", "--from", f"prod/{app}/", "--", "printenv", "HOST")
     assert result.stdout == "main\n" and f"prod/{app}/eu/ is left out" in result.stderr
+
+
+def test_apply_says_where_a_file_without_a_cluster_belongs(admin, cli, app, tmp_path):
+    file = tmp_path / "dev" / app / "a.yaml"
+    file.parent.mkdir(parents=True)
+    file.write_text("a: 1\n")
+    assert '"default"' in cli("apply", tmp_path / "dev", "--yes", expect=1).stderr
+    (file.parent / "default").mkdir()
+    file.rename(file.parent / "default/a.yaml")
+    cli("apply", tmp_path / "dev", "--yes")
+    assert admin.read(f"dev/{app}/default/a.yaml").text == "a: 1\n"

@@ -73,7 +73,7 @@ Result<> print_config_history(Session& session, const HistoryOptions& options) {
       }
       std::vector<std::string> row =
           make_row(release.deleted ? tr("deleted") : to_cell(release.number), release.revision, release.published_at,
-                   format_actor(release.author), release.deleted ? "" : format_byte_size(release.size_bytes),
+                   format_actor(release.author), release.md5.empty() ? "" : format_byte_size(release.size_bytes),
                    release.md5, format_change_cell(release.change_number), release_comment(release));
       if (any_warnings) row.push_back(format_release_warnings(release));
       table.add_row(std::move(row));

@@ -144,7 +144,8 @@ Result<> list_drafts(Session& session, const DraftOptions& options) {
       drafts, translate_table_headers({"CONFIG", "FORMAT", "FROM RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME"}),
       [](const Draft& draft) {
         return make_row(draft.address, to_string(draft.format), draft.base_release, draft.revision,
-                        format_byte_size(draft.size_bytes), format_actor(draft.author), draft.saved_at);
+                        draft.md5.empty() ? "" : format_byte_size(draft.size_bytes), format_actor(draft.author),
+                        draft.saved_at);
       },
       tr("no drafts"));
 }

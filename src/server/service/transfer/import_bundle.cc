@@ -68,7 +68,9 @@ void add_files(std::vector<ZipEntry> entries, const std::string& prefix, ImportB
     if (entry.name.ends_with('/')) continue;  // a directory
     auto address = ConfigAddress::parse(prefix + entry.name);
     if (!address) {
-      bundle.invalid_files.emplace_back(entry.name, address.error());
+      const bool lacks_cluster = std::ranges::count(prefix + entry.name, '/') == 2;
+      bundle.invalid_files.emplace_back(entry.name,
+                                        lacks_cluster ? Error(errors::ImportFileWithoutCluster{}) : address.error());
       continue;
     }
     if (!seen.insert(*address).second) {
