@@ -16,7 +16,8 @@ from harness import ROOT
 from harness.changes import pause, start_gray, stop
 from harness.client import config_path, draft_path, log_in, releases_path
 from harness.command import Command, collect_help
-from harness.encryption import wait_until_keys_retired
+from harness.encryption import wait_until_files_lack, wait_until_keys_retired
+from harness.git_repository import Repository
 from harness.node import ADMIN_PASSWORD, Node
 from harness.promised_api import record_promises
 
@@ -77,9 +78,9 @@ def messages(version):
     return "".join(f"message.{line}=第 {line} 条消息\n" for line in range(100)) + f"version={version}\n"
 
 
-def add_users(admin):
+def add_users(node, admin):
     """Returns their passwords."""
-    passwords = {name: f"password of {name}" for name in ("zhang", "maria", "left")}
+    passwords = {name: f"password of {name}" for name in ("zhang", "maria", "lead", "left")}
     for name, password in passwords.items():
         admin.put(f"/v1/users/{name}", {"display_name": f"{name} 张", "password": password}, expect=201)
     admin.put("/v1/teams/sales", {"description": "销售"}, expect=201)
@@ -88,6 +89,9 @@ def add_users(admin):
     admin.post("/v1/teams/sales/grants", {"role": "developer", "team": "sales"}, expect=200)
     admin.post("/v1/users/zhang/grants", {"role": "publisher", "team": "sales"}, expect=200)
     admin.post("/v1/users/maria/grants", {"role": "publisher", "environment": "prod"}, expect=200)
+    admin.post("/v1/teams/sales/members", {"user": "lead", "admin": True}, expect=200)
+    lead = log_in(node, "lead", passwords["lead"])
+    lead.post("/v1/users/left/grants", {"role": "viewer", "team": "sales"}, expect=200)  # It ends with the membership.
     admin.put("/v1/users/left", {"disabled": True}, expect=200)
     return passwords | {"admin": ADMIN_PASSWORD}
 
@@ -114,7 +118,7 @@ def add_configs(admin):
     pause(admin, in_steps)  # Otherwise its next step would be overdue at each restore.
 
 
-def add_secrets(admin):
+def add_secrets(node, admin):
     """With an encryption key that was rotated, and with the one after it."""
     admin.publish(SECRET, "password=first\n", secret="true")
     encrypted = admin.post("/v1/encrypt/prod/shop", b"token of the bank", expect=200).json()["encrypted"]
@@ -122,6 +126,9 @@ def add_secrets(admin):
     admin.post("/v1/encryption/rotate", expect=200)
     wait_until_keys_retired(admin)
     admin.publish(SECRET, "password=second\n", secret="true")
+    admin.publish("prod/shop/default/mail.yaml", "password: once in clear text\n")
+    admin.publish("prod/shop/default/mail.yaml", "password: now a secret\n", secret="true")
+    wait_until_files_lack(node, "once in clear text")
 
 
 def add_rules(admin):
@@ -132,6 +139,21 @@ def add_rules(admin):
     freeze = {"from": "2200-01-01T00:00:00Z", "until": "2200-01-02T00:00:00Z", "reason": "New Year"}
     admin.put("/v1/environments/test", {"freezes": [freeze]}, expect=(200, 201))
     admin.put("/v1/environments/prod", {"production": True, "color": "red", "approvals": 1}, expect=200)
+
+
+def add_pipeline(node, admin, work):
+    """An environment in Git, with the commit that it last applied, and a promotion into its files."""
+    rules = {"declared_applications_only": True, "allow_quick_rollback": True}
+    admin.put("/v1/environments/staging", rules, expect=200)
+    key = admin.post("/v1/keys", {"environment": "staging", "role": "publisher"}, expect=201).json()["key"]
+    repository = Repository(work / "git")
+    files = {"staging/shop/cache.yaml": "size: 0\n", "staging/shop/merge-order.yaml": "merge: [cache.yaml]\n"}
+    repository.commit("Add the shop", files)
+    directory = repository.directory / "staging"
+    Command(work / "job", node, CONFIG_CENTER_TOKEN=key, CI="true")("apply", directory, "--yes")
+    person = Command(work / "person", node, CONFIG_CENTER_TOKEN=admin.token)
+    person("promote", IN_STEPS, "staging", "--into", directory, "--take", "size")
+    admin.put("/v1/teams/sales/rules/staging", {"approvals": 1, "quick_rollback": True}, expect=200)
 
 
 def add_reviews(author, reviewer):
@@ -230,13 +252,17 @@ def filter_tar_member(member):
 def record_release(directory, work):
     node = Node(work / "node", **NO_EXPIRY_SETTINGS).start()
     admin = log_in(node)
-    passwords = add_users(admin)
+    passwords = add_users(node, admin)
     add_configs(admin)
-    add_secrets(admin)
+    add_secrets(node, admin)
     add_rules(admin)
+    add_pipeline(node, admin, work)
     add_reviews(log_in(node, "zhang", passwords["zhang"]), log_in(node, "maria", passwords["maria"]))
     keys = add_keys(admin)
     add_subscription(admin)
+    node.stop()  # What a node only has in memory, such as the last use of a key, is not data.
+    admin = log_in(node.start())
+    wait_until_keys_retired(admin)
     recorded = {
         "passwords": passwords,
         "keys": keys,
