@@ -18,6 +18,9 @@ import tempfile
 # success, so the program itself must call none of them.
 STUBBED_LIBRARIES = {
     "libxml2": 0,  # xar archives
+    "liblz4": 0,  # .lz4 files
+    "libacl": 0,  # the ACLs of unpacked files
+    "libbrotlidec": 0,  # Content-Encoding: br
     "librtmp": 0,  # rtmp://
     "libssh2": 0,  # sftp://; libssh2_init() succeeds with it
     "libpsl": 0,  # cookies
@@ -25,6 +28,8 @@ STUBBED_LIBRARIES = {
     "libgssapi_krb5": 16 << 16,  # Kerberos; GSS_S_UNAVAILABLE
     "libp11": 0,  # keys and certificates on PKCS #11 devices; no module is found
 }
+# GnuTLS calls a tenth of this one. That part is linked from Debian's static library.
+TRIMMED_LIBRARY = "libunistring"
 SYSROOT = os.environ.get("SYSROOT", "")
 COMPILER = os.environ.get("TARGET_CC", "clang-22").split()
 EMULATOR = os.environ.get("EMULATOR", "").split()
@@ -63,6 +68,18 @@ def list_symbols(kind, *files):
     return set(lines.replace("@@", "@").split())
 
 
+def link_library(target, *arguments, code=""):
+    command = [*COMPILER, "-fuse-ld=lld-22", "-shared", "-Os", "-s", f"-Wl,-soname,{target.name}", "-o", target]
+    subprocess.run([*command, *arguments, "-x", "c", "-"], input=code, text=True, check=True)
+    target.chmod(0o644)
+
+
+def write_trimmed(target, names):
+    # The static library's code expects to reach its own symbols directly, which -Bsymbolic allows.
+    options = "-Wl,-Bsymbolic,--gc-sections,-z,defs,-z,now"
+    link_library(target, options, *(f"-Wl,-u,{name}" for name in sorted(names)), f"-l:{TRIMMED_LIBRARY}.a")
+
+
 def write_stub(target, names):
     result = STUBBED_LIBRARIES[re.match(r"\w+", target.name)[0]]
     code, versions = "", {}
@@ -73,11 +90,7 @@ def write_stub(target, names):
     with tempfile.NamedTemporaryFile("w") as script:
         script.write("".join(f"{version} {{ {members}}};\n" for version, members in versions.items()))
         script.flush()
-        command = [*COMPILER, "-fuse-ld=lld-22", "-shared", "-nostdlib", "-Os", "-s", f"-Wl,-soname,{target.name}"]
-        if versions:
-            command.append(f"-Wl,--version-script,{script.name}")
-        subprocess.run([*command, "-o", target, "-x", "c", "-"], input=code, text=True, check=True)
-    target.chmod(0o644)
+        link_library(target, "-nostdlib", *([f"-Wl,--version-script,{script.name}"] if versions else []), code=code)
 
 
 def reject_stub_calls(program, stubbed):
@@ -98,7 +111,10 @@ def main(program, directory):
     bundled["locale/C.utf8/LC_CTYPE"] = LOCALE
     for name, file in bundled.items():
         (directory / name).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copyfile(file, directory / name)
+        if name.startswith(TRIMMED_LIBRARY):
+            write_trimmed(directory / name, used & list_symbols("defined", file))
+        else:
+            shutil.copyfile(file, directory / name)
     (directory / "ld.so").chmod(0o755)
 
     subprocess.run(["/usr/sbin/zic", "-b", "fat", "-d", directory / "zoneinfo", TIME_ZONES], check=True)
