@@ -5,7 +5,7 @@ import json
 import pytest
 
 from harness.accounts import make_key
-from harness.client import Client, config_path
+from harness.client import Client, config_path, draft_path
 
 DECLARATION = "merge-order.yaml"
 
@@ -130,9 +130,9 @@ def test_a_secret_must_not_lose_a_key_to_the_alphabet(shop, secret_first):
     error = shop.publish(**second, expect=400)["error"]
     assert error["reason"] == "merge_ambiguous"
     assert "dbword" not in json.dumps(error) and "k9T2" not in json.dumps(error)
-    shop.publish(DECLARATION, "merge: [application.yaml, secrets.yaml]\n")
+    shop.publish(DECLARATION, error["values"]["declaration"])
     shop.publish(**second)
-    assert shop.admin.post(f"/v1/merged/{shop.scope}", {}, expect=200).json()["values"] == {"dbword": "k9T2"}
+    assert shop.admin.post(f"/v1/merged/{shop.scope}", {}, expect=200).json()["values"] == {"a": 1, "dbword": "k9T2"}
 
 
 def test_a_password_can_be_changed_in_a_merge_that_was_ambiguous_before(shop, make_user):
@@ -144,11 +144,33 @@ def test_a_password_can_be_changed_in_a_merge_that_was_ambiguous_before(shop, ma
     make_user("publisher").publish(f"{shop.scope}/secrets.yaml", "word: three\n", force="true")
 
 
-def test_a_refusal_tells_no_keys_of_a_secret_to_who_may_not_see_it(shop, make_user):
+def test_a_publisher_neither_overrides_nor_guesses_a_secret_that_it_may_not_see(shop, make_user):
     shop.publish("other.yaml", "a: 1\n")
     shop.values()
     shop.publish("secrets.yaml", "word: one\n", secret="true")
-    assert not make_user("publisher").publish(f"{shop.scope}/probe.yaml", "word: x\n").get("warnings")
+    address, publisher = f"{shop.scope}/probe.yaml", make_user("publisher")
+    right, wrong = (publisher.publish(address, f"word: {guess}\n", expect=400)["error"] for guess in ("one", "two"))
+    assert right["reason"] == "merge_ambiguous" and right["message"] == wrong["message"]
+    checked = make_user("developer").post("/v1/check", {"address": address, "content": "word: x\n"}, expect=200)
+    assert "secrets.yaml" not in checked.text
+
+
+def test_a_secret_may_share_a_value_until_that_changes(shop):
+    shop.publish("mysql.yaml", "host: a\n")
+    shop.values()
+    shop.publish("secrets.yaml", "host: a\nword: one\n", secret="true")
+    assert shop.publish("mysql.yaml", "host: b\n", expect=400)["error"]["reason"] == "merge_ambiguous"
+    assert shop.publish("secrets.yaml", "host: b\nword: one\n", expect=400)["error"]["reason"] == "merge_ambiguous"
+
+
+def test_the_draft_of_a_secret_is_checked_whoever_publishes_it(shop, make_user):
+    shop.publish("application.yaml", "word: changeme\n")
+    shop.values()
+    shop.publish("secrets.yaml", "a: 1\n", secret="true")
+    address = f"{shop.scope}/secrets.yaml"
+    shop.admin.put(draft_path(address), "a: 1\nword: one\n", expect=(200, 201))
+    refusal = make_user("publisher").put(config_path(address), query={"from": "draft"}, expect=400)
+    assert refusal.json()["error"]["reason"] == "merge_ambiguous"
 
 
 def test_the_import_of_a_secret_must_exist_and_is_not_quoted(shop):

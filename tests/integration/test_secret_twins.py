@@ -3,7 +3,10 @@ parameters, and each route of the other protocols. A caller without the permissi
 a user with it, each difference needs an audit record, and must be neither cached nor compressed. The second
 also holds for the reads of an access key.
 
-A search for a marked value cannot show this: a count, an error or a status can tell a secret, too."""
+A search for a marked value cannot show this: a count, an error or a status can tell a secret, too.
+
+A publisher is refused a key that would override one of a secret, and so can learn that it exists. test_merge_order.py
+shows that this tells no value."""
 
 import base64
 import io

@@ -16,9 +16,8 @@
 namespace cc::service {
 namespace {
 
-Error with_proposal(const LocalizedMessage& problem, const ComparedMerge& merge, const ConfigAddress& scope,
-                    std::string_view cluster) {
-  const MergeDeclaration proposal = propose_merge_declaration(merge.names().names, scope.environment);
+Error with_proposal(const LocalizedMessage& problem, const ConfigAddress& scope, std::string_view cluster,
+                    const MergeDeclaration& proposal) {
   const std::string address =
       fmt::format("{}/{}/{}/{}", scope.environment, scope.application, cluster, MergeDeclaration::kConfigName);
   return fail(
@@ -29,14 +28,29 @@ Error with_proposal(const LocalizedMessage& problem, const ComparedMerge& merge,
       .error();
 }
 
+bool is_outlined(std::span<const ComparedConfig> configs, std::string_view name) {
+  return std::ranges::any_of(
+      configs, [&](const ComparedConfig& config) { return config.is_outline && config.address.name == name; });
+}
+
+// Where a plain config and a secret one disagree, the plain value is the placeholder.
+MergeDeclaration with_secret_winning(MergeDeclaration proposal, const MergeAmbiguity& found,
+                                     std::span<const ComparedConfig> configs) {
+  if (found.kind != MergeAmbiguity::Kind::disagreement) return proposal;
+  const auto winner = std::ranges::find(proposal.patterns, split_config_address(found.address).name),
+             loser = std::ranges::find(proposal.patterns, split_config_address(found.other).name);
+  if (loser < winner && winner != proposal.patterns.end() && is_outlined(configs, *loser) &&
+      !is_outlined(configs, *winner))
+    std::ranges::rotate(loser, loser + 1, winner + 1);
+  return proposal;
+}
+
 LocalizedMessage describe_ambiguity(const MergeAmbiguity& found, std::span<const ComparedConfig> configs) {
   const std::string_view name = split_config_address(found.address).name;
   if (found.kind == MergeAmbiguity::Kind::unclear) return errors::MergeNameUnclear{.name = name};
   const std::string_view other = split_config_address(found.other).name;
-  const bool has_secret = std::ranges::any_of(configs, [&](const ComparedConfig& config) {
-    return config.is_outline && (config.address.name == name || config.address.name == other);
-  });
-  if (has_secret) return errors::MergeSecretDisagrees{.name = name, .other = other};
+  if (is_outlined(configs, name) || is_outlined(configs, other))
+    return errors::MergeSecretDisagrees{.name = name, .other = other};
   return errors::MergeConfigsDisagree{.name = name, .key = found.key, .other = other};
 }
 
@@ -60,6 +74,7 @@ std::optional<MergeObjection> compare_cluster_merges(std::span<const ComparedCon
   std::set<MergeAmbiguity> known;
   for (const MergeAmbiguity& found : find_merge_ambiguities(old_selection.documents))
     known.insert(by_names(found));
+  const auto propose = [&] { return propose_merge_declaration(after.names().names, scope.environment); };
   std::optional<MergeObjection> objection;
   for (const MergeAmbiguity& found : find_merge_ambiguities(selection.documents)) {
     const bool may_leak = found.kind == Kind::unclear && !found.key.empty();
@@ -69,14 +84,16 @@ std::optional<MergeObjection> compare_cluster_merges(std::span<const ComparedCon
     if (known.contains(by_names(found)) || split_config_address(found.address).application != scope.application ||
         (objection && !may_leak && (objection->is_first || !is_first)))
       continue;
-    objection = {with_proposal(describe_ambiguity(found, configs), after, scope, cluster), may_leak, is_first,
-                 found.address};
+    objection = {with_proposal(describe_ambiguity(found, configs), scope, cluster,
+                               with_secret_winning(propose(), found, configs)),
+                 may_leak, is_first, found.address};
+    objection->other = found.other;
     if (may_leak) break;
   }
   if (objection) return objection;
   for (const MergeOrder old_order = before.order(); const LeftOutConfig& config : selection.left_out) {
     if (old_order.contains(config.name))
-      return MergeObjection{with_proposal(errors::MergeDropsConfig{.name = config.name}, after, scope, cluster)};
+      return MergeObjection{with_proposal(errors::MergeDropsConfig{.name = config.name}, scope, cluster, propose())};
   }
   return std::nullopt;
 }

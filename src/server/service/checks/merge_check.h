@@ -27,6 +27,7 @@ struct MergeObjection {
   bool is_first = false;  // It has had no configs, and one disagrees with a name such as config.yaml.
   std::string address{};  // The config that the error is about.
   std::string_view warning_code = "edit-ambiguous";  // For a publish that is not refused.
+  std::string other{};                               // The config with which it disagrees, if any.
 };
 // Returns what is ambiguous after the publish and was not before. Needs the documents of all configs.
 std::optional<MergeObjection> find_merge_objection(std::span<const ComparedConfig> configs, const ConfigAddress& scope);

@@ -7,6 +7,7 @@
 #include <memory>
 #include <set>
 #include <span>
+#include <tuple>
 #include <unordered_map>
 #include <utility>
 
@@ -218,17 +219,22 @@ class EditComparison {
 
   // Sets `objection` if there is one that only the keys of secret configs show. They get no other warnings.
   Task<Result<>> compare_with_secrets(const ExistencePredicate& will_exist) {
-    // An objection would tell other callers which keys a published secret has.
-    const bool may_reveal = ctx_.caller->has_permission(Permission::reveal, scope_.environment, scope_.application);
+    const auto may = [&](Permission permission) {
+      return ctx_.caller->has_permission(permission, scope_.environment, scope_.application);
+    };
+    // An objection confirms that a secret has a key. A publisher could otherwise override that key unawares.
+    const bool may_reveal = may(Permission::reveal);
+    if (!may_reveal && !may(Permission::publish)) co_return Result<>{};
     std::vector<std::pair<std::size_t, ReleasePtr>> secrets;
     for (std::size_t i = 0; i < configs_.size(); ++i) {
       const Source& source = sources_[i];
       const bool is_secret_edit = source.edit != nullptr && *source.edit && (*source.edit)->is_secret;
-      if (source.published && !is_known(source) ? may_reveal : is_secret_edit)
+      if (is_secret_edit || (source.published && !is_known(source)))
         secrets.emplace_back(i, source.published ? source.published->unpack() : nullptr);
     }
-    // Secret values differ from all others anyway, so another value of a plain key changes nothing.
-    if (secrets.empty() || (secrets.front().first >= edit_count_ && std::ranges::none_of(configs_, adds_key)))
+    // Masked values differ from all others anyway, so another value of a plain key changes nothing.
+    if (secrets.empty() ||
+        (!may_reveal && secrets.front().first >= edit_count_ && std::ranges::none_of(configs_, adds_key)))
       co_return Result<>{};
     for (std::size_t i = 0; i < configs_.size(); ++i)
       if (!sources_[i].is_changed) CO_TRYV(co_await load_published(i));
@@ -242,7 +248,7 @@ class EditComparison {
         ComparedConfig& config = configs[index];
         config.is_outline = true;
         if (config.before.has_keys && try_charge(release->size_bytes))
-          config.before.documents = keep(outline_secret(*release));
+          config.before.documents = keep(outline_secret(ctx_, *release));
         if (!config.is_edited) {
           config.after = config.before;
         } else if (config.after.has_keys) {
@@ -250,13 +256,19 @@ class EditComparison {
           const bool is_comparable = !config.before.has_keys || config.before.documents != nullptr;
           const WarningCollector::Content& content = **sources_[index].edit;
           config.after.documents =
-              is_comparable ? keep(outline_secret(config.address.to_string(), content.format, content.text)) : nullptr;
+              is_comparable ? keep(outline_secret(ctx_, config.address, content.format, content.text)) : nullptr;
           compare_keys(config.before, config);
         }
       }
       objection = find_merge_objection(configs, scope_).or_else([&] { return objection; });
     }));
     if (!objection) objection = check_imports(configs, will_exist);
+    // An objection that rests on a published secret's values is audited like a read of them.
+    for (const auto& [index, release] : secrets) {
+      if (objection && release && release->is_secret &&
+          (release->address_text == objection->address || release->address_text == objection->other))
+        std::ignore = authorize_secret_reveal(ctx_, release->address_text, release->number);
+    }
     co_return Result<>{};
   }
 
@@ -406,7 +418,7 @@ Task<void> WarningCollector::compare_with_published(ServiceContext& services, co
       if (comparison.needs_whole_contents()) continue;
       comparison.move_warnings_to(effects_);
       if (!comparison.objection) break;
-      const auto& [error, may_leak, is_first, address, warning_code] = *comparison.objection;
+      const auto& [error, may_leak, is_first, address, warning_code, other] = *comparison.objection;
       const ApplicationReaders readers = co_await find_application_readers(services, ctx, scope);
       if (readers == ApplicationReaders::single_configs) break;
       if (readers == ApplicationReaders::merging) refusals_.emplace(Source::export_files, error);

@@ -25,12 +25,13 @@ class WarningCollector {
     std::vector<lint::Problem> warnings{};  // those that its check has found
   };
 
-  // A later call for an address replaces the earlier one. Do not add a content that the caller may not see.
+  // A later call for an address replaces the earlier one. A content that the caller may not see must be secret, and
+  // have no warnings.
   void add_content(const ConfigAddress& address, Content content) { edits_[address] = std::move(content); }
   void add_deletion(const ConfigAddress& address) { edits_[address].reset(); }
 
   // Compares the edits with the published configs, so call it before they are proposed. It looks only into configs that
-  // the caller may see, and into secret ones only for check_merges(). Warnings must not fail a publish: if the workers
+  // the caller may read, and into secret ones only for check_merges(). Warnings must not fail a publish: if the workers
   // are busy or the configs are very large, some are missing.
   Task<void> compare_with_published(ServiceContext& services, const RequestContext& ctx);
 

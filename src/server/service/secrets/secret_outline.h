@@ -1,4 +1,4 @@
-// The keys of a secret config without its values, for checks that compare it with other configs.
+// The keys of a secret config, for checks that compare it with other configs and quote nothing of it.
 #pragma once
 
 #include <string_view>
@@ -9,10 +9,12 @@
 
 namespace cc::service {
 
-// Like flatten_config(), but each value is `address`, so it differs from those of all other configs. Only the keys that
-// choose what is merged keep theirs. Blocks.
-Result<FlatDocuments> outline_secret(std::string_view address, ConfigFormat format, std::string_view content);
-// The names of keys are secret too, so the caller must have Permission::reveal for the release.
-Result<FlatDocuments> outline_secret(const Release& release);
+struct RequestContext;
+
+// Like flatten_config(). For a caller without Permission::reveal, each value is the config's address, so that no
+// comparison confirms a guessed password. Only the keys that choose what is merged keep theirs. Blocks.
+Result<FlatDocuments> outline_secret(const RequestContext& ctx, const ConfigAddress& address, ConfigFormat format,
+                                     std::string_view content);
+Result<FlatDocuments> outline_secret(const RequestContext& ctx, const Release& release);
 
 }  // namespace cc::service

@@ -17,6 +17,10 @@ void add_to_warnings(const PreparedEdit& edit, bool is_compared, WarningCollecto
   if (is_compared && edit.proposed->removes_config()) warnings.add_deletion(address);
   if (edit.has_warnings && (is_compared || !edit.check_result.warnings.empty()))
     warnings.add_content(address, {edit.format, edit.content, edit.is_secret, edit.check_result.warnings});
+  // The draft of a secret can be published by someone who may not see it.
+  if (is_compared && !edit.has_warnings && edit.is_secret && !edit.problem && !edit.origin &&
+      !edit.proposed->removes_config())
+    warnings.add_content(address, {edit.format, edit.content, true});
 }
 
 // Gets either `proposed`, or `prepared` for the first attempt.
