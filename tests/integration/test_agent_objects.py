@@ -349,14 +349,14 @@ def test_an_object_gets_no_variable_that_loads_code_unless_it_is_allowed(api, ru
 
 
 def test_each_file_of_an_object_has_its_own_style_and_placeholders(api, run_once, admin, address):
-    admin.publish(address, b"db: {host: '${HOST:h}'}\n")
+    admin.publish(address, b"db: {host: '${db.main:h}'}\n")
     options = {"usual": {}, "dotnet": {"variable_style": "dotnet"}, "kept": {"keep_placeholders": True}}
     files = [{"key": name, "config": address, "format": "env", **extra} for name, extra in options.items()]
     run_once({"config_map": "a", "files": files})
     assert api.data("configmaps/a") == {
         "usual": 'DB_HOST="h"\n',
         "dotnet": 'db__host="h"\n',
-        "kept": "DB_HOST='${HOST:h}'\n",
+        "kept": "DB_HOST='${db.main:h}'\n",
     }
 
 
