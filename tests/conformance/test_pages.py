@@ -91,12 +91,12 @@ class User:
     def starts(self, script):
         """Yields a function that waits until the script has printed a text, and returns all output."""
 
-        def prints(text):
+        def prints(text, seconds=60):
             def has_printed():
                 assert process.poll() is None, output.read_text()[-4000:]
                 return re.search(text, output.read_text())
 
-            return wait_until(has_printed, f"{script} prints {text}", 60).string
+            return wait_until(has_printed, f"{script} prints {text}", seconds).string
 
         output = self.directory.with_name("output")
         with open(output, "w") as file:
@@ -112,7 +112,7 @@ class User:
 
     def sees_changes(self, script):
         with self.starts(script) as prints:
-            prints(r"greeting\W+hello")
+            prints(r"greeting\W+hello", 600)  # The script may first compile the library.
             self.admin.publish(CONFIG, "greeting: bye\n")
             prints(r"greeting\W+bye")
 
