@@ -330,11 +330,11 @@ def test_of_two_agents_for_one_object_the_earlier_one_stops(
         ({}, {"DB_HOST": "h", "DB_URL": "h:1"}),
         ({"variable_style": "dotnet"}, {"db__host": "h", "db__url": "h:1"}),
         ({"variable_style": "unchanged"}, {"db.host": "h", "db.url": "h:1"}),
-        ({"keep_placeholders": True}, {"DB_HOST": "h", "DB_URL": "${db.host}:${PORT:1}"}),
+        ({"keep_placeholders": True}, {"DB_HOST": "h", "DB_URL": "${db.host}:${db.port:1}"}),
     ],
 )
 def test_names_and_placeholders_of_variables_follow_the_settings(api, run_once, admin, address, options, variables):
-    admin.publish(address, b"db: {host: h, url: '${db.host}:${PORT:1}'}\n")
+    admin.publish(address, b"db: {host: h, url: '${db.host}:${db.port:1}'}\n")
     run_once({"config_map": "a", "variables": address})
     run_once({"config_map": "a", "variables": address, **options}, {"secret": "a", "variables": address, **options})
     assert api.data("configmaps/a") == api.data("secrets/a") == variables
