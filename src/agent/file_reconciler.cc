@@ -186,19 +186,18 @@ std::optional<FileReconciler::PendingUpdate> FileReconciler::prepare_update(cons
 }
 
 // Requires that at least one of `updates` has failed.
-void FileReconciler::report_failure(const std::vector<PendingUpdate>& updates) {
+void FileReconciler::report_failure(const std::vector<PendingUpdate>& updates, ApplyState state) {
   std::map<std::string, std::string> reasons;
   for (const PendingUpdate& change : updates)
     if (!change.content) reasons.emplace(change.file->path.string(), change.content.error().message);
   // Errors of the file system quote no content.
   for (const auto& [path, reason] : reasons)
-    failed_updates_.emplace(path, ApplyStatus{.state = ApplyState::refused, .reason = reason});
+    failed_updates_.emplace(path, ApplyStatus{.state = state, .reason = reason});
   const std::string failed = reasons.begin()->first;
   for (const PendingUpdate& change : updates) {
     const std::string path = change.file->path.string();
     reasons.emplace(path, fmt::format("it is replaced only together with {}", failed));
-    failed_updates_.emplace(path,
-                            ApplyStatus{.state = ApplyState::refused, .reason = fmt::format("waits for {}", failed)});
+    failed_updates_.emplace(path, ApplyStatus{.state = state, .reason = fmt::format("waits for {}", failed)});
   }
   for (const auto& [path, reason] : reasons)
     failure_log_.record_failure(kUpdateFailedMessage, path, reason);
@@ -215,13 +214,16 @@ std::set<std::string> FileReconciler::mark_hooks_pending(const Contents& content
 }
 
 bool FileReconciler::commit_updates(std::vector<PendingUpdate> updates, Revision revision) {
+  // A refusal stops a change or rolls it back, and a full disk would fail any content.
   const auto give_up = [&](PendingUpdate& change, const Error& error) {
     change.content = fail(error);
-    report_failure(updates);
+    report_failure(updates, ApplyState::applying);
     return false;
   };
-  for (PendingUpdate& change : updates)
-    if (!change.content) return give_up(change, Error(change.content.error()));
+  if (std::ranges::any_of(updates, [](const PendingUpdate& change) { return !change.content; })) {
+    report_failure(updates, ApplyState::refused);
+    return false;
+  }
   // A retry begins with the file that failed, so that the others are not replaced and restored each time.
   std::ranges::partition(updates,
                          [&](const PendingUpdate& change) { return failed_replacements_.contains(change.file->path); });
@@ -289,7 +291,8 @@ void FileReconciler::end_trials(const ConfigSet& configs, bool waits_for_signale
   trials_.remove_if([&](Trial& trial) { return is_over(trial, waits_for_signaled_processes); });
   std::vector<std::string> held_back;
   for (const FileSettings& file : settings_.files) {
-    if (file_status(file).state == ApplyState::refused || pending_hook_paths_.contains(file.path) ||
+    if (file_status(file).state == ApplyState::refused || failed_updates_.contains(file.path) ||
+        pending_hook_paths_.contains(file.path) ||
         std::ranges::any_of(trials_, [&](const Trial& trial) { return trial.contents.contains(file.path); }))
       held_back.insert(held_back.end(), file.selectors.begin(), file.selectors.end());
   }

@@ -84,7 +84,7 @@ class FileReconciler {
   void record_refusal(std::map<std::string, ApplyStatus>& failures, const FileSettings& file, std::string reason,
                       const Error& cause) const;
   bool commit_updates(std::vector<PendingUpdate> updates, Revision revision);
-  void report_failure(const std::vector<PendingUpdate>& updates);
+  void report_failure(const std::vector<PendingUpdate>& updates, ApplyState state);
   void save_pending_hooks() const;
   Path marker_path(const FileSettings& file) const;
 

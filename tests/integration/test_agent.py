@@ -955,6 +955,7 @@ def test_agent_keeps_old_files_on_a_full_disk_and_in_a_missing_directory(start, 
         long = b"a: " + b"x" * 100_000 + b"\n"
         admin.publish(address, long)
         running.wait_for_log("No space left on device")
+        wait_for_state(running, admin, address, "running")  # A refusal would roll the change back.
         assert (disk / "a.yaml").read_bytes() == b"a: 1\n"
         filler.unlink()
         (tmp_path / "later").mkdir()

@@ -106,6 +106,19 @@ def test_last_good_content_stays_and_is_mended(api, start_agent, admin, address)
     assert ("patch", "configmaps/a") not in api.requests
 
 
+def test_a_missing_role_is_not_blamed_on_the_change(api, start_agent, admin, address):
+    admin.publish(address, b"a: 1\n")
+    agent = start_agent({"config_map": "a", "variables": address})
+    wait_for_state(agent, admin, address, "delivered")
+    api.forbidden = {("patch", "configmaps/a")}
+    revision = admin.publish(address, b"a: 2\n")["revision"]
+    agent.wait_for_error("kubernetes_forbidden")
+    wait_for_state(agent, admin, address, "running")
+    api.forbidden = set()
+    wait_for_state(agent, admin, address, "delivered", revision)
+    assert api.data("configmaps/a") == {"A": "2"} and admin.read(address).text == "a: 2\n"
+
+
 def test_workloads_restart_once_for_each_change_also_after_a_crash(api, run_once, admin, address):
     workloads = {"deployments/a": "deployment/a", "statefulsets/b": "statefulset/b", "daemonsets/c": "daemonset/c"}
     for name in workloads:

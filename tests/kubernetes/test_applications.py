@@ -171,8 +171,8 @@ def test_only_the_first_new_pod_gets_a_bad_content_and_old_pods_keep_theirs(name
 
     publish(release, "shop.properties", "pool.size=10\n")
     publish(release, "passwords.properties", "db.password=one\n", "--secret")
-    for page in ("index", "about"):  # another test leaves one that is too large
-        publish(release, f"pages/{page}.html", "hello\n")
+    for page in ("index", "about"):  # Another test makes the node roll back one that is too large.
+        publish(release, f"pages/{page}.html", "hello\n", "--force")
     apply_example("objects.yaml", "config-agent")
     namespace.kubectl("scale", "deployment/shop", "--replicas=3")
     namespace.kubectl("rollout", "status", "deployment/config-agent", f"--timeout={TIMEOUT}s")

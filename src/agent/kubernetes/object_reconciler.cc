@@ -23,21 +23,24 @@ constexpr std::chrono::seconds kRolloutPollInterval{2};
 // A pod without a readiness probe is available immediately, even if it exits a moment later.
 constexpr std::chrono::seconds kMinStableTime{5};
 
-// Transient errors are not reported as refusals, because a refusal would stop a gray release.
-ApplyStatus failure_status(const ResourceRef& resource, const Error& error) {
-  const bool is_transient =
-      error.is<errors::KubernetesNoResponse>() || error.is<errors::KubernetesObjectNewer>() ||
-      error.is<errors::KubernetesObjectOfOtherTimeline>() || error.is<errors::KubernetesRestartWaits>() ||
-      (error.is<errors::KubernetesRefused>() &&
-       (is_retryable(error) || error.code == Code::already_exists || error.code == Code::unauthenticated));
-  return {.state = is_transient ? ApplyState::applying : ApplyState::refused,
+// True if the API has rejected what was sent, as its validation and admission policies do.
+bool is_rejected_content(const Error& error) {
+  return error.is<errors::KubernetesRefused>() && !is_retryable(error) && error.code != Code::already_exists &&
+         error.code != Code::unauthenticated;
+}
+
+// A refusal stops a change or rolls it back, so it needs a cause in the content. A missing role or an immutable object
+// would fail any content. An agent that has lost its object refuses too, since it never writes again.
+ApplyStatus failure_status(const ResourceRef& resource, const Error& error, bool is_render_error = false) {
+  const bool is_refusal = is_render_error || is_rejected_content(error) || error.is<errors::KubernetesOtherWriter>();
+  return {.state = is_refusal ? ApplyState::refused : ApplyState::applying,
           .reason = fmt::format("cannot update {}", resource.to_string()),
           .details = error.message,
           .keeps_old_content = !error.is<errors::KubernetesOtherWriter>()};
 }
 
 ApplyStatus write_status(const ManagedKubeObject& object, const Result<>& sync_result) {
-  if (object.render_error()) return failure_status(object.resource(), *object.render_error());
+  if (object.render_error()) return failure_status(object.resource(), *object.render_error(), /*is_render_error=*/true);
   return sync_result ? ApplyStatus{} : failure_status(object.resource(), sync_result.error());
 }
 
