@@ -39,8 +39,9 @@ constexpr std::string_view kUsageErrorDetails = R"({"usage":true})";
 // If a response takes longer than this, the server has already waited for the change, so it is not sent again.
 constexpr milliseconds kRetryWindow(2000);
 constexpr std::array kRetryDelays = {milliseconds(100), milliseconds(300), milliseconds(900)};
-// All nodes can be behind the leader while a large change is on its way to them.
-constexpr milliseconds kLaggingNodeRetryWindow(30'000);
+// For requests that no node has waited for. All nodes can be behind the leader while a large change is on its way to
+// them, and a proxy tries for seconds to reach one.
+constexpr milliseconds kLongRetryWindow(30'000);
 constexpr milliseconds kMaxRetryDelay(10'000);  // a command fails instead of waiting for a longer Retry-After
 constexpr milliseconds kTimeoutWithFallback(5000);
 
@@ -75,6 +76,11 @@ bool is_rejected_by_lagging_node(const ServerFailover::ResponseResult& response)
   if (!response || response->status != 503) return false;
   const Error error = http::parse_response_error(*response);
   return error.is<errors::NodeMayBeBehind>() || error.is<errors::NodeLeftBehind>();
+}
+
+bool is_rejected_by_proxy(const ServerFailover::ResponseResult& response) {
+  return response && is_server_unavailable(response) &&
+         http::parse_response_error(*response).is<errors::ProxyWithoutServer>();
 }
 
 // Returns true if a request may have reached a node although no response came from it.
@@ -324,10 +330,12 @@ Result<http::ClientResponse> Session::send(http::ClientRequest request) {
   };
   for (std::size_t retries = 0;;) {
     auto response = send_with_failover(kind, send_request, has_failed);
-    const bool expired =
-        steady_now() - started_at >= (is_rejected_by_lagging_node(response) ? kLaggingNodeRetryWindow : kRetryWindow);
+    // A load balancer may choose another node for the next request.
+    const bool is_from_proxy = is_rejected_by_proxy(response);
+    const bool expired = steady_now() - started_at >=
+                         (is_from_proxy || is_rejected_by_lagging_node(response) ? kLongRetryWindow : kRetryWindow);
     milliseconds delay = retry_after();
-    if (delay.count() == 0 && is_write && has_failed(response) && retries < kRetryDelays.size())
+    if (delay.count() == 0 && (is_write || is_from_proxy) && has_failed(response) && retries < kRetryDelays.size())
       delay = kRetryDelays.at(retries++);
     if (kind == ServerFailover::RequestKind::long_poll || expired || delay.count() == 0 || delay > kMaxRetryDelay) {
       if (!may_be_made || (response && response->status < 502)) return response;

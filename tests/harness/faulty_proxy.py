@@ -42,7 +42,8 @@ class FaultyProxy:
         cut: the connection is closed; lost: processed without a response; 403, 429, 500, 503: has this status;
         slow: not answered before the end of the test; half: half of the response's body; changed: the body of the
         request is changed; other sum: another ETag or MD5; old: the start time in the response is years ago; forged:
-        one changed byte in the response; held: waits until it is released."""
+        one changed byte in the response; held: waits until it is released; late 503: has that status after three
+        seconds, as from a load balancer that has tried to connect."""
         with self._lock:
             self._faults += [(kind, method, path)] * times
 
@@ -75,6 +76,9 @@ class FaultyProxy:
             self.release.wait(60)
             if kind == "slow":
                 return handler.disconnect()
+        if kind == "late 503":
+            self.release.wait(3)
+            return handler.reply(503, {}, b"No server is available.")
         if kind == "403":
             return handler.reply(403, {}, b"<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>")
         if kind in ("500", "503", "429"):
