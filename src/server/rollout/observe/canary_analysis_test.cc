@@ -566,6 +566,19 @@ TEST_F(ProcessEvidenceTest, BadHealthIsHarm) {
   EXPECT_EQ(stop_kind({.is_healthy = false}, {}), Stop::Kind::unhealthy);
 }
 
+TEST_F(ProcessEvidenceTest, TrafficThatCeasesIsHarmAfterATimeWithoutCounts) {
+  for (int second = 0; second < 60; ++second) {
+    for (ClientInstance& instance : fleet_)
+      instance.processes[0].samples = {{now_ + seconds(1), true, std::nullopt}};
+    pass(seconds(1));
+  }
+  for (ClientInstance& instance : fleet_)
+    instance.processes[0].samples = {{now_ + seconds(1), true, RequestCounts{}}};
+  pass(seconds(1));
+  work(20, {}, {});
+  EXPECT_EQ(stop_kind({.requests = {}}, {}), Stop::Kind::idle);
+}
+
 TEST_F(ProcessEvidenceTest, TrafficThatCeasesIsHarm) {
   EXPECT_EQ(stop_kind({.requests = {}}, {}), Stop::Kind::idle);
 }

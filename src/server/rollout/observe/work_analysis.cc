@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <limits>
 #include <ranges>
 #include <utility>
 
@@ -204,14 +203,14 @@ WorkObservation WorkAnalysis::measure_past(const Series& series, Timestamp until
   Timestamp begin = until;
   for (const Interval& interval : series.intervals)
     begin = std::min(begin, std::max(interval.begin, until - kMaxPast));
-  WorkObservation baseline{.past = sum_work(series, begin, until), .min_past_rate = std::numeric_limits<double>::max()};
   const milliseconds part = (until - begin) / kParts;
+  std::vector<double> rates;
   for (int i = 0; i < kParts; ++i) {
+    // A part without counts, as when a process had not yet opened its metrics page, was not a quiet one.
     const Work work = sum_work(series, begin + i * part, begin + (i + 1) * part);
-    baseline.min_past_rate =
-        std::min(baseline.min_past_rate, work.counted_seconds > 0 ? work.completed / work.counted_seconds : 0);
+    if (work.counted_seconds > 0) rates.push_back(work.completed / work.counted_seconds);
   }
-  return baseline;
+  return {.past = sum_work(series, begin, until), .min_past_rate = rates.empty() ? 0 : std::ranges::min(rates)};
 }
 
 void WorkAnalysis::close_window(Timestamp end, const Round& round) {
