@@ -221,7 +221,8 @@ bool FileReconciler::commit_updates(std::vector<PendingUpdate> updates, Revision
     return false;
   };
   if (std::ranges::any_of(updates, [](const PendingUpdate& change) { return !change.content; })) {
-    report_failure(updates, ApplyState::refused);
+    const auto is_refused = [&](const PendingUpdate& change) { return failed_updates_.contains(change.file->path); };
+    report_failure(updates, std::ranges::any_of(updates, is_refused) ? ApplyState::refused : ApplyState::applying);
     return false;
   }
   // A retry begins with the file that failed, so that the others are not replaced and restored each time.

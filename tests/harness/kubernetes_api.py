@@ -36,6 +36,7 @@ class FakeKubernetesApi:
         self.objects = {}
         self.requests = []  # (verb, name of the object)
         self.forbidden = set()  # the same; a kind such as "pods" stands for all its objects
+        self.refusals = {}  # {(verb, name of the object): (status, message)}
         self.before_write = lambda: None
         self._lock, self._versions, self._directory = threading.RLock(), itertools.count(1), directory
         directory.mkdir()
@@ -105,6 +106,9 @@ class FakeKubernetesApi:
                 return 401, {"message": "Unauthorized"}
             if self.forbidden & {(verb, name), (verb, kind)}:
                 return 403, {"message": f'User "{ACCOUNT}" cannot {verb} resource "{kind}"'}
+            if refusal := self.refusals.get((verb, name)):
+                self.requests.append((verb, name))
+                return refusal[0], {"message": refusal[1]}
             if verb == "list":
                 self.requests.append((verb, name))
                 return 200, {"items": [copy.deepcopy(self.objects[item]) for item in self.names(f"{kind}/")]}

@@ -945,6 +945,22 @@ def test_agent_waits_for_a_server_without_a_copy(start, node, admin, address, tm
 
 
 @pytest.mark.root
+def test_a_check_without_room_for_its_file_refuses_nothing(start, admin, address, tmp_path):
+    with mounted_disk(tmp_path / "disk", "1m") as disk:
+        admin.publish(address, b"a: 1\n")
+        text = f"files:\n- {{config: {address}, path: <folder>/a.yaml, check: 'true'}}\n"
+        running = start("agent", "--config", settings(tmp_path, text), TMPDIR=str(disk))
+        wait_for_state(running, admin, address, "delivered")
+        filler = fill_disk(disk, leave=0)
+        revision = admin.publish(address, b"a: " + b"x" * 100_000 + b"\n")["revision"]
+        running.wait_for_log("No space left on device")
+        wait_for_state(running, admin, address, "running")
+        filler.unlink()
+        wait_for_state(running, admin, address, "delivered", revision)
+        running.end()
+
+
+@pytest.mark.root
 def test_agent_keeps_old_files_on_a_full_disk_and_in_a_missing_directory(start, admin, address, tmp_path):
     with mounted_disk(tmp_path / "disk", "1m") as disk:
         admin.publish(address, b"a: 1\n")

@@ -106,17 +106,30 @@ def test_last_good_content_stays_and_is_mended(api, start_agent, admin, address)
     assert ("patch", "configmaps/a") not in api.requests
 
 
-def test_a_missing_role_is_not_blamed_on_the_change(api, start_agent, admin, address):
+@pytest.mark.parametrize(
+    ("status", "message", "state"),
+    [
+        (403, 'User "agent" cannot patch resource "configmaps"', "running"),
+        (403, 'configmaps "a" is forbidden: exceeded quota: small', "running"),
+        (403, "unable to create new content in namespace shop because it is being terminated", "running"),
+        (403, 'admission webhook "policy.example" denied the request: A must be 1', "refused"),
+        (422, 'ConfigMap "a" is invalid: data: Too long', "refused"),
+    ],
+    ids=["role", "quota", "namespace", "policy", "validation"],
+)
+def test_a_change_is_blamed_only_for_an_error_of_its_content(api, start_agent, admin, address, status, message, state):
     admin.publish(address, b"a: 1\n")
     agent = start_agent({"config_map": "a", "variables": address})
     wait_for_state(agent, admin, address, "delivered")
-    api.forbidden = {("patch", "configmaps/a")}
+    api.refusals = {("patch", "configmaps/a"): (status, message)}
     revision = admin.publish(address, b"a: 2\n")["revision"]
-    agent.wait_for_error("kubernetes_forbidden")
-    wait_for_state(agent, admin, address, "running")
-    api.forbidden = set()
-    wait_for_state(agent, admin, address, "delivered", revision)
-    assert api.data("configmaps/a") == {"A": "2"} and admin.read(address).text == "a: 2\n"
+    # The agent has reported its first attempt before it makes the second.
+    agent.wait_for(lambda: api.requests.count(("patch", "configmaps/a")) > 1, "it tries again")
+    wait_for_state(agent, admin, address, state)
+    if state == "running":
+        api.refusals = {}
+        wait_for_state(agent, admin, address, "delivered", revision)
+        assert api.data("configmaps/a") == {"A": "2"} and admin.read(address).text == "a: 2\n"
 
 
 def test_workloads_restart_once_for_each_change_also_after_a_crash(api, run_once, admin, address):
@@ -331,9 +344,8 @@ def test_of_two_agents_for_one_object_the_earlier_one_stops(
     wait_for_state(first, admin, address, "delivered")
     second = Command(tmp_path / "second", command.node, **command.variables)
     with contextlib.closing(BackgroundCommand(second, *settings({"config_map": "a", "variables": other}))):
-        assert has_reason(
-            wait_for_state(first, admin, address, "refused")["refusal"]["reason"], "kubernetes_other_writer"
-        )
+        first.wait_for_error("kubernetes_other_writer")
+        wait_for_state(first, admin, address, "running")  # A refusal would roll back a change that is baking.
     assert api.data("configmaps/a") == {"A": "2"} and api.requests.count(("patch", "configmaps/a")) == 1
 
 

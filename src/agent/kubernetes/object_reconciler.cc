@@ -23,25 +23,29 @@ constexpr std::chrono::seconds kRolloutPollInterval{2};
 // A pod without a readiness probe is available immediately, even if it exits a moment later.
 constexpr std::chrono::seconds kMinStableTime{5};
 
-// True if the API has rejected what was sent, as its validation and admission policies do.
+// True if the API has rejected what was sent, as its validation and admission policies do. A used-up quota and a
+// namespace that is being deleted also have the status 403, but only a policy says "denied".
 bool is_rejected_content(const Error& error) {
-  return error.is<errors::KubernetesRefused>() && !is_retryable(error) && error.code != Code::already_exists &&
-         error.code != Code::unauthenticated;
+  if (!error.is<errors::KubernetesRefused>()) return false;
+  const int status = error.values.at("status").to_number<int>();
+  return status == 400 || status == 413 || status == 422 ||
+         (status == 403 && error.values.at("cause").as_string().subview().contains(" denied "));
 }
 
-// A refusal stops a change or rolls it back, so it needs a cause in the content. A missing role or an immutable object
-// would fail any content. An agent that has lost its object refuses too, since it never writes again.
-ApplyStatus failure_status(const ResourceRef& resource, const Error& error, bool is_render_error = false) {
-  const bool is_refusal = is_render_error || is_rejected_content(error) || error.is<errors::KubernetesOtherWriter>();
-  return {.state = is_refusal ? ApplyState::refused : ApplyState::applying,
+ApplyStatus failure_status(const ResourceRef& resource, const Error& error, ApplyState state) {
+  return {.state = state,
           .reason = fmt::format("cannot update {}", resource.to_string()),
           .details = error.message,
           .keeps_old_content = !error.is<errors::KubernetesOtherWriter>()};
 }
 
+// A refusal stops a change or rolls it back, so it needs a cause in the content. A missing role, an immutable object or
+// another agent would fail any content.
 ApplyStatus write_status(const ManagedKubeObject& object, const Result<>& sync_result) {
-  if (object.render_error()) return failure_status(object.resource(), *object.render_error(), /*is_render_error=*/true);
-  return sync_result ? ApplyStatus{} : failure_status(object.resource(), sync_result.error());
+  if (object.render_error()) return failure_status(object.resource(), *object.render_error(), ApplyState::refused);
+  if (sync_result) return {};
+  return failure_status(object.resource(), sync_result.error(),
+                        is_rejected_content(sync_result.error()) ? ApplyState::refused : ApplyState::applying);
 }
 
 }  // namespace
@@ -347,7 +351,8 @@ ApplyStatus ObjectReconciler::object_status(const ResourceRef& resource) const {
   for (const ResourceRef& name : managed.settings().workloads_to_restart) {
     const WorkloadEntry& workload = workloads_.at(name);
     if (!workload.sync_result) {
-      add(failure_status(name, workload.sync_result.error()));
+      // The patch of a workload has only names and checksums, so no content is to blame for its failure.
+      add(failure_status(name, workload.sync_result.error(), ApplyState::applying));
       for (const std::size_t index : workload.object_indexes) {
         const ObjectEntry& other = objects_[index];
         add({.state = write_status(other.managed, other.sync_result).state,
