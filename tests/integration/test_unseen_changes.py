@@ -1,11 +1,14 @@
 """A file that the command line sends does not undo what others have published since its user read the config."""
 
 import concurrent.futures
+import contextlib
 import shutil
 import subprocess
 
 import pytest
 
+from harness.accounts import make_key
+from harness.agent import BackgroundCommand, wait_for_state
 from harness.backups import back_up
 from harness.client import config_path, draft_path, log_in
 from harness.command import Command
@@ -293,6 +296,21 @@ def test_write_is_remembered(admin, cli, make_user, address, words):
     cli(*words.format(address).split())
     make_user("publisher").publish(address, HOTFIX)
     assert "--base-release 3" in publish(cli, address, EDITED, expect=1).stderr
+
+
+@pytest.mark.parametrize("name", ["application.yaml", "server.conf"])
+def test_a_file_may_correct_a_release_that_was_rolled_back_automatically(node, admin, cli, app, name, tmp_path):
+    address, bad = f"prod/{app}/default/{name}", CONTENT.replace("pool: 4", "pool: 0")
+    publish(cli, address, CONTENT, "--yes")
+    reader = Command(tmp_path / "agent", node, CONFIG_CENTER_TOKEN=make_key(admin, app, environment="prod")["key"])
+    options = ("--file", f"{address}={tmp_path}/{name}", "--check", '! grep -q "pool: 0" "$CONFIG_CENTER_FILE"')
+    with contextlib.closing(BackgroundCommand(reader, "agent", *options)) as agent:
+        wait_for_state(agent, admin, address, "delivered")
+        publish(cli, address, bad, "--yes")
+        agent.wait_for(lambda: admin.read(address).text == CONTENT, "it is rolled back")
+        assert "undo that" in publish(cli, address, bad + "b: 1\n", "--yes", expect=1).stderr
+        publish(cli, address, HOTFIX, "--yes")
+    assert admin.read(address).text == HOTFIX
 
 
 def test_memory_belongs_to_one_user_and_survives_a_login(node, admin, cli, make_user, address):

@@ -150,6 +150,10 @@ Result<FileBase> compare_with_newer_releases(Session& session, const ConfigAddre
   if (before && current) {
     auto undone = find_undone_keys(*before, *current, content);
     if (!undone) return up_to_date;
+    // After the automatic rollback of the user's own release, a file that lacks its edit is the correction.
+    const bool was_rolled_back = is_own(*release) && std::prev(release) == history.begin() &&
+                                 latest.author == "system" && latest.rolled_back_from;
+    if (was_rolled_back && find_undone_keys(*current, *before, content)) return up_to_date;
     // The message may end up in a log.
     if (!before->is_secret && !current->is_secret) keys = *std::move(undone);
   }
