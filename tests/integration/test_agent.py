@@ -954,9 +954,9 @@ def test_a_check_without_room_for_its_file_refuses_nothing(start, admin, address
         filler = fill_disk(disk, leave=0)
         revision = admin.publish(address, b"a: " + b"x" * 100_000 + b"\n")["revision"]
         running.wait_for_log("No space left on device")
-        wait_for_state(running, admin, address, "running")
+        running.wait_for(lambda: wait_for_state(running, admin, address, "running")["behind"], "it is behind")
         filler.unlink()
-        wait_for_state(running, admin, address, "delivered", revision)
+        assert not wait_for_state(running, admin, address, "delivered", revision)["behind"]
         running.end()
 
 

@@ -163,9 +163,10 @@ std::optional<StepBlocker> CanaryAnalysis::find_blocker(const AudienceMatcher& a
     selects_any = selects_any || audience.matches(track.last.identity);
     if (!has_content(track) || !is_present(track) || !track.exposed) continue;
     const ReportedApplyState report = track.last.reported_state;
-    if (report == ReportedApplyState::applying || (report == ReportedApplyState::pending && !has_one_applied)) {
-      const bool is_expected =
-          report == ReportedApplyState::applying || round_.now - track.last.received_at < kLongGrace;
+    if (report == ReportedApplyState::applying)
+      return StepBlocker{errors::StepNotApplied{.instance = printable_name(track.last)}, StepBlocker::Patience::some};
+    if (report == ReportedApplyState::pending && !has_one_applied) {
+      const bool is_expected = round_.now - track.last.received_at < kLongGrace;
       return StepBlocker{errors::StepNotReported{.instance = printable_name(track.last)},
                          is_expected ? StepBlocker::Patience::some : StepBlocker::Patience::none};
     }

@@ -627,6 +627,7 @@ Task<Result<std::map<ChangeNumber, contract::ChangeAdoption>>> count_adoption(Se
         const auto [change, edit] = entry->second;
         std::optional<InstanceState>& state = states[change->number];
         if (instance.is_watcher) adoption[change->number].watched = true;
+        if (instance.reported_state == ReportedApplyState::applying) continue;  // It still uses the earlier content.
         if (has_edit(instance, *change, *edit) && (!state || state_severity(instance.state) > state_severity(*state)))
           state = instance.state;
       }

@@ -31,7 +31,8 @@ bool is_behind(const service::ServiceContext& services, const service::MergedIns
   if (latest == nullptr || (instance.running_content.release_number == 0 && instance.state != InstanceState::refused &&
                             instance.running_content.change == 0 && view::is_deleted_for(*latest, instance.identity)))
     return false;
-  return view::effective_revision(*latest, instance.identity) > instance.running_content.revision;
+  return instance.reported_state == ReportedApplyState::applying ||
+         view::effective_revision(*latest, instance.identity) > instance.running_content.revision;
 }
 
 bool is_in_experiment(const service::ServiceContext& services, const service::MergedInstance& instance) {
