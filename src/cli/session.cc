@@ -279,8 +279,12 @@ Result<http::ClientResponse> Session::send_with_token(const std::string& bearer_
   };
   // For a health check, status 503 is a valid result.
   const bool is_write = failover_kind(request) == ServerFailover::RequestKind::write;
-  return send_with_failover(ServerFailover::RequestKind::write, send_request,
-                            is_write ? is_server_unavailable : is_unreachable);
+  for (std::size_t retries = 0;; ++retries) {
+    auto response = send_with_failover(ServerFailover::RequestKind::write, send_request,
+                                       is_write ? is_server_unavailable : is_unreachable);
+    if (!is_write || !is_rejected_by_proxy(response) || retries == kRetryDelays.size()) return response;
+    std::this_thread::sleep_for(kRetryDelays.at(retries));
+  }
 }
 
 Result<http::ClientResponse> Session::send_to(const std::string& url, const http::ClientRequest& request) {

@@ -162,15 +162,31 @@ def test_a_lost_response_names_the_key_that_repeats_the_command_once(node, admin
     assert admin.get(config_path(address), expect=200).content == b"a: 3\n"
 
 
-def test_a_command_outlasts_a_proxy_that_finds_no_node_for_a_moment(node, admin, as_caller, closing, address):
+def test_a_command_outlasts_a_proxy_that_finds_no_node_for_a_moment(
+    node, admin, make_user, as_caller, closing, address
+):
     proxy, caller = closing(FaultyProxy(node.port)), as_caller(admin.token)
     server = ("--server", f"http://127.0.0.1:{proxy.port}")
     proxy.fault("late 503", method="PUT")
     caller("publish", address, "--file", "-", *server, input="a: 1\n")
     proxy.fault("503", times=2, method="GET")
     assert caller("get", address, *server).stdout == "a: 1\n" and proxy.clear() == 0
+    user = make_user()
+    proxy.fault("503", times=2, method="POST")
+    caller("login", "--username", user.name, "--password-stdin", *server, input=f"password of {user.name}")
     proxy.fault("503", times=100)
-    assert "a proxy returned 503" in caller("get", address, *server, expect=1).stderr
+    for arguments in (("get", address), ("node", "health")):
+        assert "a proxy returned 503" in caller(*arguments, *server, expect=1).stderr
+
+
+def test_a_rollback_whose_response_is_lost_says_that_it_has_rolled_back(node, admin, as_caller, closing, address):
+    for value in (1, 2):
+        admin.publish(address, f"a: {value}\n")
+    proxy = closing(FaultyProxy(node.port))
+    proxy.fault("lost", method="POST", path="/v1/rollback")
+    output = as_caller(admin.token)("rollback", address, "--server", f"http://127.0.0.1:{proxy.port}").stdout
+    assert proxy.clear() == 0 and "rolled back change" in output and "nothing to undo" not in output
+    assert admin.read(address).text == "a: 1\n"
 
 
 def test_changing_ones_password_names_the_option_for_the_current_one(as_caller, make_user):

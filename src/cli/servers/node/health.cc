@@ -57,7 +57,9 @@ Result<int> run_health(Session& session, const HealthOptions& options) {
     return report_health(session, healthy.has_value(), healthy ? "ok" : healthy.error().message);
   }
   TRY(const http::ClientResponse response, session.send_with_token("", options.request()));
-  if (response.status != 200 && response.status != 503) return fail(session.to_error(response));
+  // A node explains its 503 in plain text, and a proxy with a page.
+  const bool is_unready = response.status == 503 && response.header("Content-Type").starts_with("text/plain");
+  if (response.status != 200 && !is_unready) return fail(session.to_error(response));
   return report_health(session, response.status == 200, std::string(trim(response.body)));
 }
 

@@ -288,6 +288,14 @@ Task<Result<RollbackResult>> roll_back_configs(ServiceContext& services, const R
     commit = co_await carry_out_rollback(services, ctx, request, plan);
   }
   CO_TRYV(commit);
+  // A repeated request finds the change undone by its own first attempt.
+  if (plan.already_undone && !opens_change) {
+    if (auto earlier = co_await replay_or_fail(services, ctx, {}, *plan.already_undone)) {
+      commit = to_publish_result(services, ctx, *std::move(earlier));
+      CO_TRYV(commit);
+      plan.already_undone.reset();
+    }
+  }
   co_return RollbackResult{.commit = *std::move(commit),
                            .change = plan.change ? plan.change->number : 0,
                            .already_undone = plan.already_undone};
