@@ -125,6 +125,7 @@ def test_a_change_is_blamed_only_for_an_error_of_its_content(api, start_agent, a
     revision = admin.publish(address, b"a: 2\n")["revision"]
     # The agent has reported its first attempt before it makes the second.
     agent.wait_for(lambda: api.requests.count(("patch", "configmaps/a")) > 1, "it tries again")
+    agent.wait_for_error("kubernetes_forbidden" if "cannot patch" in message else "kubernetes_refused")
     wait_for_state(agent, admin, address, state)
     if state == "running":
         api.refusals = {}
